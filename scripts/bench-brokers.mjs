@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePort } from './free-port.mjs'
-import { prepareKafkaNodes } from './kafka-peer.mjs'
+import { DELETE_AT_ONCE, prepareKafkaNodes } from './kafka-peer.mjs'
 import { ROOT } from './prepare.mjs'
 
 /** Everything a cluster needs is prepared first, so that its start can be timed alone. */
@@ -39,6 +39,7 @@ export class BenchBrokers {
         `listeners=${listeners}`,
         'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT',
         `ssl.keystore.location=${keys.file}`,
+        DELETE_AT_ONCE,
         ...settings,
       ].flatMap(setting => ['--set', setting])
       const identity = ['--node-id', String(id), '--voters', voters]

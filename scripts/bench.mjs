@@ -166,6 +166,7 @@ try {
     scenarios,
     seconds: Number(values.seconds),
     warmupSeconds: Number(values.warmup),
+    pageCache: values.bootstrap ? undefined : bench.localPageCache(env.clock),
     onProgress: text => console.error(text),
   })
   const records = Number(values['client-records'])

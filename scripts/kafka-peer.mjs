@@ -11,6 +11,9 @@ import { freePort } from './free-port.mjs'
 export const CLIENT_CACHE =
   process.env.WEIR_CONFORMANCE_CACHE ?? join(homedir(), '.cache', 'weir-conformance')
 
+/** The files of one measurement are gone before the next one, instead of being written to the disk during it. */
+export const DELETE_AT_ONCE = 'log.segment.delete.delay.ms=100'
+
 const JARS = join(CLIENT_CACHE, 'java', 'lib')
 
 /** The version of the jars; null where they are missing. */
@@ -70,6 +73,7 @@ async function formatNode(directory, classPath, options) {
     ...(keyFile === null ? [] : ['ssl.keystore.type=PEM', `ssl.keystore.location=${keyFile}`]),
     'controller.listener.names=CONTROLLER',
     `log.dirs=${data}`,
+    DELETE_AT_ONCE,
     `offsets.topic.replication.factor=${replicas}`,
     `transaction.state.log.replication.factor=${replicas}`,
     `transaction.state.log.min.isr=${Math.min(2, replicas)}`,

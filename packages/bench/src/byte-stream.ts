@@ -37,6 +37,13 @@ export class ByteStream {
     return bytes
   }
 
+  /** Copies what was not read yet, so that the memory of the chunks may be used again. */
+  keepRest(): void {
+    if (this.#length === 0) return
+    this.#chunks = [Buffer.concat(this.#chunks).subarray(this.#at)]
+    this.#at = 0
+  }
+
   /** Skips up to `count` bytes, and returns how many there were. */
   skip(count: number): number {
     let left = Math.min(count, this.#length)

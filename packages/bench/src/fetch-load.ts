@@ -50,12 +50,17 @@ export class FetchLoad {
     this.#request = new FetchRequest(options)
     this.#headerBytes = fetchHeaderBytes(options.topic)
     this.#nextOffset = options.startOffset
-    socket.start({
-      onData: chunk => this.#onData(chunk),
-      onEnd: () => socket.destroy(),
-      onDrain: () => undefined,
-      onClose: error => this.#onClose(error),
-    })
+    socket.start(
+      {
+        onData: chunk => this.#onData(chunk),
+        onEnd: () => socket.destroy(),
+        onDrain: () => undefined,
+        onClose: error => this.#onClose(error),
+      },
+      { isLent: true },
+    )
+    // With new memory for what arrives, this client would need more CPU time than the broker.
+    socket.readBriefly(Number.POSITIVE_INFINITY)
   }
 
   start(): void {
@@ -80,6 +85,7 @@ export class FetchLoad {
   #onData(chunk: Buffer): void {
     this.#stream.push(chunk)
     while (this.#meter.error === null && this.#step());
+    this.#stream.keepRest()
   }
 
   /** Processes one part of the response. False if more bytes have to arrive first. */

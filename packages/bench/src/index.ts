@@ -23,6 +23,7 @@ export {
   type BadPeersOptions,
 } from './isolation/bad-peers.ts'
 export { type Disturbed, type IsolationBroker, IsolationRun } from './isolation/isolation.ts'
+export { localPageCache } from './page-cache.ts'
 export { readUsage, type Usage } from './process-usage.ts'
 export { formatReport } from './report.ts'
 export { medianOf, resultOf, resultOfTime, type ScenarioResult } from './results.ts'

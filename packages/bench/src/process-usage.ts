@@ -21,15 +21,15 @@ export function readUsage(pids: readonly number[]): Usage {
     // The name is in parentheses and may contain anything; utime and stime are fields 14 and 15.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
     cpuSeconds += (Number(fields[11] ?? 0) + Number(fields[12] ?? 0)) / ticks()
-    const status = readProc(`/proc/${pid}/status`)
-    residentBytes += kilobytes(status, 'VmRSS') * 1024
-    peakResidentBytes += kilobytes(status, 'VmHWM') * 1024
+    residentBytes += readProcBytes(`/proc/${pid}/status`, 'VmRSS')
+    peakResidentBytes += readProcBytes(`/proc/${pid}/status`, 'VmHWM')
   }
   return { cpuSeconds, residentBytes, peakResidentBytes }
 }
 
-function kilobytes(status: string, name: string): number {
-  return Number(new RegExp(`^${name}:\\s+(\\d+) kB`, 'm').exec(status)?.[1] ?? 0)
+/** The value of a line `NAME: 123 kB`, in bytes. */
+export function readProcBytes(path: string, name: string): number {
+  return Number(new RegExp(`^${name}:\\s+(\\d+) kB`, 'm').exec(readProc(path))?.[1] ?? 0) * 1024
 }
 
 function readProc(path: string): string {

@@ -4,7 +4,7 @@
 import { cpus } from 'node:os'
 import type { Env } from '@weir/core'
 import { medianOf, type ScenarioResult } from './results.ts'
-import { type BenchTarget, type RunOptions, ScenarioRun } from './scenario-run.ts'
+import { type BenchTarget, type RunOptions, runScenario } from './scenario-run.ts'
 import type { Scenario } from './scenarios.ts'
 
 /** The name of a broker with an authorizer, see `addAcls`. */
@@ -44,7 +44,7 @@ export async function runBench(env: Env, options: BenchOptions): Promise<BenchRe
     for (const scenario of options.scenarios) {
       for (const target of targetsOf(options, scenario)) {
         options.onProgress?.(`round ${round}/${options.rounds}: ${scenario.name} on ${target.name}`)
-        const result = await new ScenarioRun(env, options, target, scenario).run()
+        const result = await runScenario(env, options, target, scenario)
         const key = `${scenario.name} ${target.name}`
         rounds.set(key, [...(rounds.get(key) ?? []), result])
       }

@@ -7,6 +7,7 @@ import { BenchError } from './bench-error.ts'
 import { GroupsRun } from './groups/groups-run.ts'
 import { timeRebalance } from './groups/rebalance-run.ts'
 import { Meter } from './meter.ts'
+import type { PageCache } from './page-cache.ts'
 import { readUsage } from './process-usage.ts'
 import { timeRestart } from './restart-time.ts'
 import { resultOf, resultOfTime, type ScenarioResult } from './results.ts'
@@ -17,6 +18,10 @@ import { registerSchema } from './schema-registration.ts'
 
 /** How long a broker rests before its memory is read. */
 const IDLE_SECONDS = 5
+/** Requests of this size fill the page cache within seconds. */
+const BULK_REQUEST_BYTES = 10_000
+/** The part of a limited run's bytes that its warm-up may take. */
+const WARMUP_SHARE = 0.1
 
 export interface BenchTarget {
   readonly name: string
@@ -35,17 +40,48 @@ export interface RunOptions {
   readonly warmupSeconds: number
   readonly partitions: number
   readonly replicationFactor: number
+  /** Only if the brokers run on this machine, and delete files at once. */
+  readonly pageCache?: PageCache | undefined
 }
 
-export class ScenarioRun {
+/**
+ * Bulk writes end before the page cache is full, so their warm-up consists of whole runs. These also leave
+ * each broker memory that was just in use: in a virtual machine, other memory costs five times as much.
+ */
+export async function runScenario(
+  env: Env,
+  options: RunOptions,
+  target: BenchTarget,
+  scenario: Scenario,
+): Promise<ScenarioResult> {
+  const { pageCache } = options
+  const { kind, recordCount, recordBytes } = scenario
+  const isBulk = kind === 'produce' && recordCount * recordBytes >= BULK_REQUEST_BYTES
+  const bytes = isBulk ? pageCache?.bytes : undefined
+  const maxBytes = (bytes ?? Number.POSITIVE_INFINITY) / options.replicationFactor
+  let warmupSeconds = bytes === undefined ? 0 : options.warmupSeconds
+  for (;;) {
+    await pageCache?.untilClean()
+    const result = await new ScenarioRun(env, { ...options, maxBytes }, target, scenario).run()
+    if (warmupSeconds <= 0) return result
+    warmupSeconds -= result.seconds
+  }
+}
+
+interface LimitedRun extends RunOptions {
+  /** The run ends early after this much payload, warm-up included. */
+  readonly maxBytes: number
+}
+
+class ScenarioRun {
   readonly #env: Env
-  readonly #options: RunOptions
+  readonly #options: LimitedRun
   readonly #target: BenchTarget
   readonly #scenario: Scenario
   readonly #topic: TopicShape
   readonly #meter = new Meter()
 
-  constructor(env: Env, options: RunOptions, target: BenchTarget, scenario: Scenario) {
+  constructor(env: Env, options: LimitedRun, target: BenchTarget, scenario: Scenario) {
     const { tls } = target
     const isEncrypted = scenario.isEncrypted && tls !== undefined
     this.#env = isEncrypted ? encrypted(env, tls.ca) : env
@@ -115,11 +151,12 @@ export class ScenarioRun {
     const loads = await this.#loads(source)
     try {
       for (const load of loads) await load.start()
-      await this.#wait(this.#options.warmupSeconds * 1_000)
+      const { maxBytes } = this.#options
+      await this.#wait(this.#options.warmupSeconds * 1_000, maxBytes * WARMUP_SHARE)
       this.#meter.reset()
       const before = readUsage(this.#target.pids)
       const startMs = this.#env.clock.monotonicMs()
-      await this.#wait(this.#options.seconds * 1_000)
+      await this.#wait(this.#options.seconds * 1_000, maxBytes * (1 - WARMUP_SHARE))
       const seconds = (this.#env.clock.monotonicMs() - startMs) / 1_000
       const counts = this.#meter.counts()
       return resultOf(counts, seconds, before, readUsage(this.#target.pids))
@@ -163,13 +200,13 @@ export class ScenarioRun {
     return await source.tail()
   }
 
-  /** Waits, but stops after a failure. */
-  async #wait(milliseconds: number): Promise<void> {
+  /** Waits, but stops after a failure, and when the meter has counted `maxBytes`. */
+  async #wait(milliseconds: number, maxBytes = Number.POSITIVE_INFINITY): Promise<void> {
     const endMs = this.#env.clock.monotonicMs() + milliseconds
     for (;;) {
       const leftMs = endMs - this.#env.clock.monotonicMs()
-      if (leftMs <= 0) return
-      await this.#env.clock.sleep(Math.min(leftMs, 100))
+      if (leftMs <= 0 || this.#meter.bytes >= maxBytes) return
+      await this.#env.clock.sleep(Math.min(leftMs, 50))
       if (this.#meter.error !== null) {
         throw new BenchError(`${this.#scenario.name} on ${this.#target.name}: ${this.#meter.error}`)
       }
