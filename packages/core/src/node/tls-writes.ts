@@ -1,22 +1,27 @@
-// What a TLS connection has to send, one write after the other. Node joins the buffers of a gather write
-// in a new one before it encrypts them; single writes of some size are encrypted from where they lie.
+// What a TLS connection has to send, one write after the other. Each write takes a turn of the event loop
+// and wakes the peer, which costs as much as copying a megabyte. So the parts of responses are joined, in
+// memory that is reused: Node would allocate new memory for each gather write.
 
 import type net from 'node:net'
+import { BufferPool } from '../buffer-pool.ts'
 
-/** Larger buffers are encrypted in parts, so that what is encrypted stays in the cache until it is sent. */
-const MAX_WRITE_BYTES = 256 * 1024
-/** Small buffers are joined up to this size: each write makes a record and a system call. */
-const JOIN_BYTES = 16 * 1024
+/** Everybody waits while a write is encrypted: for this size half a millisecond. */
+const MAX_WRITE_BYTES = 512 * 1024
+/** A part of this size is not copied to be joined with others. */
+const ALONE_BYTES = 256 * 1024
+/** Up to this size new memory is cheap. */
+const SMALL_BYTES = 4 * 1024
 
-interface Write {
+const pool = new BufferPool(8 * MAX_WRITE_BYTES)
+
+interface Part {
   readonly buffer: Buffer
   readonly onWritten: (() => void) | null
 }
 
 export class TlsWrites {
   readonly #socket: net.Socket
-  #queue: Write[] = []
-  #next = 0
+  #queue: Part[] = []
   #isWriting = false
   #isEnding = false
 
@@ -26,18 +31,9 @@ export class TlsWrites {
 
   /** `onWritten` is called when the kernel has all of it, and not at all if the socket dies before. */
   write(chunks: readonly Buffer[], onWritten: () => void): void {
-    let small: Buffer[] = []
-    let smallBytes = 0
     const last = chunks.length - 1
     chunks.forEach((chunk, index) => {
-      small.push(chunk)
-      smallBytes += chunk.length
-      const following = chunks[index + 1]?.length ?? 0
-      if (index < last && smallBytes + following <= JOIN_BYTES) return
-      const joined = small.length === 1 ? chunk : Buffer.concat(small, smallBytes)
-      this.#split(joined, index === last ? onWritten : null)
-      small = []
-      smallBytes = 0
+      this.#split(chunk, index === last ? onWritten : null)
     })
     this.#pump()
   }
@@ -60,20 +56,41 @@ export class TlsWrites {
 
   #pump(): void {
     if (this.#isWriting || this.#socket.destroyed) return
-    const write = this.#queue[this.#next]
-    if (write === undefined) {
-      this.#queue = []
-      this.#next = 0
+    if (this.#queue.length === 0) {
       if (this.#isEnding) this.#socket.end()
       return
     }
-    this.#next++
+    const { parts, bytes } = this.#takeParts()
+    const block = parts.length > 1 && bytes > SMALL_BYTES ? pool.acquire(bytes) : null
     this.#isWriting = true
-    this.#socket.write(write.buffer, error => {
+    this.#socket.write(joined(parts, bytes, block), error => {
       this.#isWriting = false
       if (error !== null && error !== undefined) return
-      write.onWritten?.()
+      if (block !== null) pool.release(block)
+      for (const { onWritten } of parts) onWritten?.()
       this.#pump()
     })
   }
+
+  /** The parts of the next write: one at least. */
+  #takeParts(): { readonly parts: readonly Part[]; readonly bytes: number } {
+    let count = 0
+    let bytes = 0
+    for (const { buffer } of this.#queue) {
+      const isAlone = buffer.length >= ALONE_BYTES
+      if (count > 0 && (isAlone || bytes + buffer.length > MAX_WRITE_BYTES)) break
+      count++
+      bytes += buffer.length
+      if (isAlone) break
+    }
+    return { parts: this.#queue.splice(0, count), bytes }
+  }
+}
+
+function joined(parts: readonly Part[], bytes: number, block: Buffer | null): Buffer {
+  if (parts.length === 1) return (parts[0] as Part).buffer
+  const target = block?.subarray(0, bytes) ?? Buffer.allocUnsafe(bytes)
+  let at = 0
+  for (const { buffer } of parts) at += buffer.copy(target, at)
+  return target
 }
