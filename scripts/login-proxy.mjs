@@ -26,7 +26,7 @@ const CONNECT_MS = 10_000
 function pipe(from, to) {
   return {
     onData: chunk => {
-      if (!to.write([chunk])) from.pause()
+      if (!to.write([Buffer.from(chunk)])) from.pause()
     },
     onEnd: () => to.end(),
     onDrain: () => to.resume(),
@@ -39,7 +39,7 @@ function accept(client) {
   const early = []
   let broker = null
   let handlers = {
-    onData: chunk => early.push(chunk),
+    onData: chunk => early.push(Buffer.from(chunk)),
     onEnd: () => client.destroy(),
     onDrain: () => undefined,
     onClose: () => broker?.destroy(),

@@ -50,17 +50,12 @@ export class FetchLoad {
     this.#request = new FetchRequest(options)
     this.#headerBytes = fetchHeaderBytes(options.topic)
     this.#nextOffset = options.startOffset
-    socket.start(
-      {
-        onData: chunk => this.#onData(chunk),
-        onEnd: () => socket.destroy(),
-        onDrain: () => undefined,
-        onClose: error => this.#onClose(error),
-      },
-      { isLent: true },
-    )
-    // With new memory for what arrives, this client would need more CPU time than the broker.
-    socket.readBriefly(Number.POSITIVE_INFINITY)
+    socket.start({
+      onData: chunk => this.#onData(chunk),
+      onEnd: () => socket.destroy(),
+      onDrain: () => undefined,
+      onClose: error => this.#onClose(error),
+    })
   }
 
   start(): void {

@@ -6,7 +6,7 @@
 // was too slow to send the request then.
 
 import { assert, type Env, type Socket } from '@weir/core'
-import { ByteStream } from './byte-stream.ts'
+import { FrameSplitter } from '@weir/protocol'
 import type { Meter } from './meter.ts'
 import { readProduceAnswer } from './requests.ts'
 
@@ -27,12 +27,11 @@ export class ProduceLoad {
   readonly #socket: Socket
   readonly #meter: Meter
   readonly #options: ProduceLoadOptions
-  readonly #stream = new ByteStream()
+  readonly #frames = new FrameSplitter()
   /** When the requests in flight were due, oldest first. */
   readonly #due: number[] = []
   #nextRequest = 0
   #nextDueMs = 0
-  #frameBytes = -1
   #isRunning = false
   #isClosed = false
 
@@ -104,18 +103,13 @@ export class ProduceLoad {
   }
 
   #onData(chunk: Buffer): void {
-    this.#stream.push(chunk)
     const nowMs = this.#env.clock.monotonicMs()
     let answered = 0
-    for (;;) {
-      if (this.#frameBytes < 0) this.#frameBytes = this.#stream.read(4)?.readInt32BE() ?? -1
-      if (this.#frameBytes < 0) break
-      const frame = this.#stream.read(this.#frameBytes)
-      if (frame === null) break
-      this.#frameBytes = -1
+    const isSound = this.#frames.push(chunk, frame => {
       answered++
       this.#count(frame, nowMs)
-    }
+    })
+    if (!isSound) this.#meter.error ??= 'the broker does not speak the Kafka protocol'
     const isPaced = this.#options.requestsPerSecond !== null
     if (this.#isRunning && !isPaced && this.#meter.error === null) this.#send(answered, nowMs)
   }

@@ -70,7 +70,7 @@ export class Rpc {
       onDrain: () => undefined,
       onClose: () => this.#fail('the broker closed the connection'),
     }
-    socket.start(events, { isLent: true })
+    socket.start(events)
   }
 
   get isClosed(): boolean {
@@ -127,7 +127,6 @@ export class Rpc {
       this.#frame = frame === null ? this.#newFrame(this.#size.readInt32BE()) : null
       if (frame !== null) this.#waiting.shift()?.resolve(frame)
     }
-    this.#socket.giveBack(chunk.length)
   }
 
   #newFrame(bytes: number): Buffer {

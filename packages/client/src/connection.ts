@@ -12,13 +12,13 @@ import {
   decodeResponseHeader,
   encodeRequestFrame,
   type Fields,
+  FrameSplitter,
   type Init,
   type Message,
 } from '@weir/protocol'
 import { type Address, formatAddress } from './address.ts'
 import { type ApiVersionRange, negotiateApiVersions, type VersionTable } from './api-versions.ts'
 import { ClientError } from './errors.ts'
-import { FrameSplitter } from './frame-splitter.ts'
 
 export interface ConnectionOptions {
   readonly clientId: string

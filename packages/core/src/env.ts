@@ -226,10 +226,7 @@ export interface Listener {
 }
 
 export interface SocketHandlers {
-  /**
-   * Receives a chunk. It belongs to the receiver; with `isLent` only until the receiver gives it
-   * back.
-   */
+  /** Receives a chunk, which is valid during the call: the next one arrives in the same memory. */
   onData(chunk: Buffer): void
   /** The peer sends no more. The socket can still be written to; close it when done. */
   onEnd(): void
@@ -251,22 +248,8 @@ export interface Socket {
   readonly peerCertificate?: Buffer | null
   /** Bytes that `write` accepted and that were not passed to the kernel yet. */
   readonly bufferedBytes: number
-  /**
-   * Starts the flow of data. Must be called in the turn in which the socket was received. With
-   * `isLent`, the receiver promises to return every byte that it gets through `giveBack`.
-   */
-  start(handlers: SocketHandlers, options?: { readonly isLent?: boolean }): void
-  /**
-   * Returns the next `bytes` of the received data, in order. Nobody may use them any more: later
-   * data is read into the same memory. Only for a socket that was started with `isLent`.
-   */
-  giveBack(bytes: number): void
-  /**
-   * Announces that the next `bytes` bytes are only needed during a call of `onData`. Their memory
-   * is reused after the call, and they are not given back. No chunk contains both such bytes and
-   * others. Call it inside `onData`, on a socket that was started with `isLent`.
-   */
-  readBriefly(bytes: number): void
+  /** Starts the flow of data. Must be called in the turn in which the socket was received. */
+  start(handlers: SocketHandlers): void
   /**
    * Queues the chunks in order as one gather write. False: the caller should wait for `onDrain`.
    * `onFlushed` is called when the chunks may be reused, also if the socket is closed first.

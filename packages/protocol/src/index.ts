@@ -23,6 +23,8 @@ export {
   isErrorName,
   KafkaError,
 } from './error-codes.ts'
+export { FrameBuffer, MAX_REUSED_BYTES } from './frame-buffer.ts'
+export { FrameSplitter } from './frame-splitter.ts'
 export {
   type DecodedRequestHeader,
   decodeRequestHeader,

@@ -3,7 +3,7 @@
 // so that they do not slow down the measurement.
 
 import type { Env, Socket } from '@weir/core'
-import { ByteStream } from '../byte-stream.ts'
+import { FrameSplitter } from '@weir/protocol'
 import { CLIENT_ID, FetchRequest, type ProduceTemplate, produceRequest } from '../requests.ts'
 import { type Address, parseBootstrap } from '../rpc.ts'
 
@@ -142,18 +142,10 @@ export class BadPeers {
     for (let i = 0; i < connectionCount; i++) {
       const partition = i % BUSY_PARTITIONS
       const request = floodRequest({ topic, partition, acks: -1, nowMs, ...records }, content)
-      const stream = new ByteStream()
-      let missingBytes = 0
+      const frames = new FrameSplitter()
       const socket = await this.#connect(chunk => {
-        stream.push(chunk)
         let answers = 0
-        for (;;) {
-          missingBytes -= stream.skip(missingBytes)
-          const size = missingBytes > 0 ? null : stream.read(4)
-          if (size === null) break
-          missingBytes = size.readInt32BE()
-          answers++
-        }
+        frames.push(chunk, () => answers++)
         this.answerCount += answers
         if (answers > 0) socket.write(new Array<Buffer>(answers).fill(request))
       })

@@ -23,8 +23,8 @@ export interface MemoryUser extends Waiter {
 }
 
 export class RequestMemory {
-  /** For the bodies of large requests. It keeps what they needed lately. */
-  readonly ofLargeBodies: BufferPool
+  /** For frames, and the bodies of streamed requests. It keeps what they needed lately. */
+  readonly pool: BufferPool
   readonly #limitBytes: number
   #heldBytes = 0
   /** The number of requests in progress, which will release their bytes without further reading. */
@@ -36,7 +36,7 @@ export class RequestMemory {
 
   constructor(limitBytes: number) {
     this.#limitBytes = limitBytes
-    this.ofLargeBodies = new BufferPool(limitBytes)
+    this.pool = new BufferPool(limitBytes)
   }
 
   get heldBytes(): number {

@@ -311,7 +311,7 @@ export class BrokerServer implements ConnectionHost {
   }
 
   #sweep(): void {
-    this.memory.ofLargeBodies.trim()
+    this.memory.pool.trim()
     const nowMs = this.nowMs()
     const { maxIdleMs } = this.#limits
     const { isShort } = this.memory

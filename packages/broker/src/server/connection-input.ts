@@ -1,13 +1,11 @@
 // What a client has sent and no request has taken yet: splits bytes into frames, counts them in the
 // node's RequestMemory until their request is answered, and reads on only while there is room.
 //
-// The socket lends the bytes, and gets them back when a request is answered. Only Produce requests
-// do not need their frame after that, because the log copies everything that is not huge. All
-// others get a copy.
+// The memory of a frame is reused when its request is answered. Only Produce requests do not need
+// their frame after that, because the log copies their records. All others get a copy.
 
 import { assert, type Socket } from '@weir/core'
-import { HUGE_BATCH_BYTES } from '@weir/log'
-import { produceApi } from '@weir/protocol'
+import { FRAME_SIZE_BYTES, MAX_REUSED_BYTES, produceApi } from '@weir/protocol'
 import type { MemoryUser, RequestMemory } from '../limits/request-memory.ts'
 import type { RequestTurns, TurnUser } from '../limits/request-turns.ts'
 import type { FrameAssembler } from './frame-assembler.ts'
@@ -16,7 +14,6 @@ import type { PendingRequest } from './pending-request.ts'
 
 /** How much is read after a request that cannot start yet. */
 const READ_AHEAD_BYTES = 128 * 1024
-const SIZE_BYTES = 4
 
 export type Frame = Buffer | FrameStream
 
@@ -39,8 +36,6 @@ export class ConnectionInput {
   #waiting: Frame | null = null
   /** Received bytes whose request is not answered. */
   #heldBytes = 0
-  /** Bytes of the current streamed frame that the socket did not lend. */
-  #briefBytes = 0
   /** Whether it waits for `onReadTurn`, because much was read in this turn. */
   #awaitsTurn = false
   #isReading = true
@@ -91,24 +86,21 @@ export class ConnectionInput {
 
   /** The request accounts for the bytes of its frame from now on. */
   passTo(request: PendingRequest, frame: Frame): void {
-    request.heldBytes = request.frameBytes + SIZE_BYTES
-    request.lentBytes = request.heldBytes
+    request.heldBytes = request.frameBytes + FRAME_SIZE_BYTES
     if (Buffer.isBuffer(frame)) return
     request.stream = frame
     this.#releaseDropped()
     request.heldBytes -= frame.droppedBytes
-    request.lentBytes -= this.#briefBytes
-    this.#briefBytes = 0
   }
 
   /** The request is answered. */
-  giveBack({ heldBytes, lentBytes, stream, isAbandoned }: PendingRequest): void {
+  giveBack({ heldBytes, stream, isAbandoned }: PendingRequest): void {
     this.#release(heldBytes)
-    // The socket takes back the oldest bytes first: from here on it would get those of this request.
+    // The oldest frame is given back first: from here on that would be the one of this request.
     this.#keepsMemory ||= isAbandoned
     if (this.#keepsMemory) return
-    stream?.release()
-    this.#socket.giveBack(lentBytes)
+    if (stream === null) this.#assembler.giveBack()
+    else stream.release()
   }
 
   /**
@@ -116,12 +108,7 @@ export class ConnectionInput {
    * clients. True if the caller has to read on in the next turn.
    */
   pauseWithinLargeFrame(): boolean {
-    if (!this.#assembler.isJoining) return false
-    const { missingBytes } = this.#assembler
-    if (missingBytes > 0 && this.#briefBytes === 0) {
-      this.#briefBytes = missingBytes
-      this.#socket.readBriefly(missingBytes)
-    }
+    if (!this.#assembler.isInLargeFrame) return false
     this.#releaseDropped()
     if (!this.#isReading) return false
     this.pause()
@@ -155,11 +142,6 @@ export class ConnectionInput {
     this.#socket.resume()
   }
 
-  /** Called inside `onData`: what comes next is only read, and its memory is not kept. */
-  dropNext(): void {
-    this.#socket.readBriefly(Number.POSITIVE_INFINITY)
-  }
-
   /** The connection was closed. */
   close(): void {
     this.#waiting = null
@@ -184,12 +166,10 @@ export class ConnectionInput {
   }
 }
 
-/** The frame, or a copy if it is in lent memory and may be needed after the response. */
+/** The frame, or a copy if its memory is reused and it may be needed after the response. */
 export function keepable(frame: Frame): Frame {
-  if (!Buffer.isBuffer(frame)) return frame
-  if (frame.length < HUGE_BATCH_BYTES && isProduce(frame)) return frame
-  const isJoined = frame.length === frame.buffer.byteLength
-  return isJoined ? frame : Buffer.from(frame)
+  if (!Buffer.isBuffer(frame) || frame.length > MAX_REUSED_BYTES || isProduce(frame)) return frame
+  return Buffer.from(frame)
 }
 
 function isProduce(frame: Buffer): boolean {

@@ -352,12 +352,10 @@ for (const { name, bytes } of badFrames) {
 t.test('what a client still sends after a bad request is not kept', async t => {
   const world = await newWorld()
   const client = await world.connect()
-  const sockets = [...world.sim.network.sockets]
   client.sendBytes(Buffer.alloc(4))
   for (let n = 0; n < 100; n++) client.sendBytes(Buffer.alloc(64 * 1024))
   await world.sim.run({ forMs: 500 })
-  const lent = sockets.map(socket => socket.lentBytes)
-  t.ok(Math.max(...lent) < MEGABYTE, `${lent} bytes are kept`)
+  t.ok(world.memory.heldBytes < MEGABYTE, `${world.memory.heldBytes} bytes are kept`)
 })
 
 t.test('an incomplete frame is released when the peer disconnects', async t => {

@@ -59,24 +59,23 @@ export class Connection implements AnswerSink, LoginConnection, InputOwner {
     this.#socket = socket
     this.id = id
     this.login = login ?? host.newLogin?.(this)
-    const assembler = new FrameAssembler(
-      () => this.login?.maxFrameBytes ?? host.maxRequestBytes,
-      (start, frameBytes) => host.dispatcher.stream(start, frameBytes, host.memory.ofLargeBodies),
-    )
+    const { pool } = host.memory
+    const assembler = new FrameAssembler({
+      maxFrameBytes: () => this.login?.maxFrameBytes ?? host.maxRequestBytes,
+      beginStream: (start, frameBytes) => host.dispatcher.stream(start, frameBytes, pool),
+      pool,
+    })
     this.#input = new ConnectionInput(host, this, socket, assembler)
     this.#seat = new ClientSeat(host.shares, this.remoteAddress, this.principal)
     this.#lastActiveMs = host.nowMs()
     this.openedMs = this.#lastActiveMs
     this.#pauseOfClient = new ClientPause(host, this, () => this.#startWaiting())
-    socket.start(
-      {
-        onData: chunk => this.#onData(chunk),
-        onEnd: () => this.#onEnd(),
-        onDrain: () => this.#onDrain(),
-        onClose: error => this.#onClose(error),
-      },
-      { isLent: true },
-    )
+    socket.start({
+      onData: chunk => this.#onData(chunk),
+      onEnd: () => this.#onEnd(),
+      onDrain: () => this.#onDrain(),
+      onClose: error => this.#onClose(error),
+    })
   }
 
   get principal(): Principal {
@@ -244,8 +243,7 @@ export class Connection implements AnswerSink, LoginConnection, InputOwner {
 
   #onData(chunk: Buffer): void {
     this.#lastActiveMs = this.#host.nowMs()
-    if (this.#isClosing) this.#input.dropNext()
-    else this.#input.push(chunk)
+    if (!this.#isClosing) this.#input.push(chunk)
     this.#pump()
     if (!this.#isClosing && this.#input.pauseWithinLargeFrame())
       this.#host.soon(() => this.#updateReading())

@@ -53,12 +53,8 @@ export class PendingRequest implements RequestContext {
   /** The bytes to send once there is a response; none for acks=0. */
   chunks: readonly Buffer[] = NO_CHUNKS
   onSent: (() => void) | undefined = undefined
-  /**
-   * Bytes that the node's memory counts, and that the socket has lent, until the request is
-   * answered.
-   */
+  /** Bytes that the node's memory counts until the request is answered. */
   heldBytes = 0
-  lentBytes = 0
   /** What the body was read by if it is large. */
   stream: FrameStream | null = null
   /** Its handler failed halfway: the rest may still be in progress, and needs the memory of the request. */

@@ -39,7 +39,6 @@ class InnerSocket implements Socket {
   #handlers: SocketHandlers | null = null
   readonly #received: Buffer[] = []
   #receivedBytes = 0
-  #briefBytes = 0
   #isPaused = false
   #isScheduled = false
   #needsDrain = false
@@ -67,14 +66,6 @@ class InnerSocket implements Socket {
   start(handlers: SocketHandlers): void {
     this.#handlers = handlers
     this.#schedule()
-  }
-
-  giveBack(): void {
-    // Each chunk has memory of its own.
-  }
-
-  readBriefly(bytes: number): void {
-    this.#briefBytes += bytes
   }
 
   write(chunks: readonly Buffer[], onFlushed?: () => void): boolean {
@@ -131,7 +122,7 @@ class InnerSocket implements Socket {
 
   #deliver(): void {
     while (!this.#isPaused && !this.#isClosed) {
-      const bytes = this.#take()
+      const bytes = this.#received.shift()
       if (bytes === undefined) break
       this.#receivedBytes -= bytes.length
       this.#handlers?.onData(bytes)
@@ -142,17 +133,6 @@ class InnerSocket implements Socket {
     this.#hasReportedEnd = true
     this.#handlers?.onEnd()
     if (this.#hasEnded) this.destroy()
-  }
-
-  /** Bytes that are read briefly come alone. */
-  #take(): Buffer | undefined {
-    const first = this.#received[0]
-    if (first === undefined || this.#briefBytes === 0) return this.#received.shift()
-    const count = Math.min(first.length, this.#briefBytes)
-    this.#briefBytes -= count
-    if (count === first.length) return this.#received.shift()
-    this.#received[0] = first.subarray(count)
-    return first.subarray(0, count)
   }
 
   onDelivered(): void {

@@ -9,10 +9,10 @@ import {
   decodeResponseHeader,
   encodeRequestFrame,
   type Fields,
+  FrameSplitter,
   type Init,
   type Message,
 } from '@weir/protocol'
-import { FrameAssembler } from '../server/frame-assembler.ts'
 
 const MAX_FRAME_BYTES = 256 * 1024 * 1024
 
@@ -26,7 +26,7 @@ interface Waiting {
 
 export class WireClient {
   readonly #socket: Socket
-  readonly #assembler = new FrameAssembler(() => MAX_FRAME_BYTES)
+  readonly #splitter = new FrameSplitter(MAX_FRAME_BYTES)
   readonly #waiting: Waiting[] = []
   /** Frames that nobody asked for with `request`. */
   readonly frames: Buffer[] = []
@@ -116,21 +116,21 @@ export class WireClient {
       this.httpText += chunk.toString('utf8')
       return
     }
-    this.#assembler.push(chunk)
-    for (;;) {
-      const frame = this.#assembler.take()
-      if (frame === null) return
-      const correlationId = frame.readInt32BE(0)
-      this.answered.push(correlationId)
-      const first = this.#waiting[0]
-      if (first?.correlationId !== correlationId) {
-        this.frames.push(frame)
-        continue
-      }
-      this.#waiting.shift()
-      const { bodyStart } = decodeResponseHeader(first.key, first.version, frame)
-      first.done(frame, bodyStart)
+    const isSound = this.#splitter.push(chunk, frame => this.#onFrame(frame))
+    if (!isSound) throw new Error('the broker sent an invalid frame size')
+  }
+
+  #onFrame(frame: Buffer): void {
+    const correlationId = frame.readInt32BE(0)
+    this.answered.push(correlationId)
+    const first = this.#waiting[0]
+    if (first?.correlationId !== correlationId) {
+      this.frames.push(frame)
+      return
     }
+    this.#waiting.shift()
+    const { bodyStart } = decodeResponseHeader(first.key, first.version, frame)
+    first.done(frame, bodyStart)
   }
 
   #onClose(): void {

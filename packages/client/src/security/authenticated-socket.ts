@@ -124,19 +124,10 @@ export class AuthenticatedSocket implements Socket {
     return this.#socket.bufferedBytes + this.#heldBytes
   }
 
-  start(handlers: SocketHandlers, options: { readonly isLent?: boolean } = {}): void {
+  start(handlers: SocketHandlers): void {
     assert(this.#handlers === null, 'socket started twice')
-    assert(options.isLent !== true, 'a client keeps the bytes that it gets')
     this.#handlers = handlers
     if (this.#isClosed) this.#env.clock.soon(() => handlers.onClose(null))
-  }
-
-  giveBack(): void {
-    assert(false, 'nothing was lent')
-  }
-
-  readBriefly(): void {
-    assert(false, 'nothing was lent')
   }
 
   write(chunks: readonly Buffer[], onFlushed?: () => void): boolean {

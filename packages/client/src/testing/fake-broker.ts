@@ -10,12 +10,12 @@ import {
   decodeRequestHeader,
   encodeResponseFrame,
   type Fields,
+  FrameSplitter,
   type Init,
   type Message,
   metadataApi,
 } from '@weir/protocol'
 import { Cluster, type ClusterOptions } from '../cluster.ts'
-import { FrameSplitter } from '../frame-splitter.ts'
 
 /** Sends no response to this request. */
 export const SILENCE = Symbol('silence')

@@ -21,7 +21,7 @@ function watch(overrides: Partial<SocketHandlers> = {}) {
   }
   const handlers: SocketHandlers = {
     onData: chunk => {
-      received.push(chunk)
+      received.push(Buffer.from(chunk))
       bytes += chunk.length
       overrides.onData?.(chunk)
       wake()
@@ -49,7 +49,10 @@ t.test(
   async t => {
     const [socket, listener] = await pair(server => {
       server.start(
-        watch({ onData: chunk => void server.write([chunk]), onEnd: () => server.end() }).handlers,
+        watch({
+          onData: chunk => void server.write([Buffer.from(chunk)]),
+          onEnd: () => server.end(),
+        }).handlers,
       )
     })
     const client = watch({ onEnd: () => socket.end() })
@@ -149,9 +152,13 @@ t.test('failures have codes: refused, in use, unreachable in time', async t => {
   })
 })
 
-t.test('chunks of a bulk sender keep their bytes and are contiguous', async t => {
+t.test('what a bulk sender sends arrives whole, and always in the same memory', async t => {
   const accepted: Socket[] = []
-  const server = watch({ onEnd: () => accepted[0]?.end() })
+  const memories = new Set<ArrayBufferLike>()
+  const server = watch({
+    onData: chunk => void memories.add(chunk.buffer),
+    onEnd: () => accepted[0]?.end(),
+  })
   const [socket, listener] = await pair(peer => {
     accepted.push(peer)
     peer.start(server.handlers)
@@ -162,13 +169,7 @@ t.test('chunks of a bulk sender keep their bytes and are contiguous', async t =>
   for (const chunk of sent) socket.write([chunk])
   await server.until(() => server.bytes() === 6_000_000)
   t.ok(Buffer.concat(server.received).equals(Buffer.concat(sent)), 'nothing was overwritten')
-  let adjacent = 0
-  server.received.reduce((before, chunk) => {
-    const isNext = before.buffer === chunk.buffer
-    if (isNext && before.byteOffset + before.length === chunk.byteOffset) adjacent++
-    return chunk
-  })
-  t.ok(adjacent > server.received.length / 2, `${adjacent} of ${server.received.length} chunks`)
+  t.equal(memories.size, 1)
   socket.destroy()
   await server.until(() => server.closes() === 1)
   await listener.close()
@@ -200,111 +201,3 @@ t.test('many connections that send small pieces in turn do not mix', async t => 
   t.ok(servers.every(server => server.bytes() === 50 * 100 + (50 * 49) / 2))
   await listener.close()
 })
-
-t.test('memory is reused after it was given back, and never before', async t => {
-  const accepted: Socket[] = []
-  let kept: Buffer[] = []
-  let keptBytes = 0
-  let wrong = 0
-  let at = 0
-  const sent = env.random.bytes(65_536)
-  const memories = new Set<ArrayBufferLike>()
-  const server = watch()
-  const listener = await env.net.listen({ host: LOCAL, port: 0 }, peer => {
-    accepted.push(peer)
-    const onData = (chunk: Buffer) => {
-      memories.add(chunk.buffer)
-      kept.push(chunk)
-      keptBytes += chunk.length
-      // Holds back half a megabyte, then checks it and gives it back piece by piece.
-      while (keptBytes > 500_000) {
-        const oldest = kept[0] as Buffer
-        const count = Math.min(oldest.length, 10_000)
-        for (let i = 0; i < count; i += 97) if (oldest[i] !== sent[(at + i) % sent.length]) wrong++
-        at += count
-        keptBytes -= count
-        if (count === oldest.length) kept = kept.slice(1)
-        else kept[0] = oldest.subarray(count)
-        peer.giveBack(count)
-      }
-      server.handlers.onData(chunk)
-    }
-    peer.start({ ...server.handlers, onData, onEnd: () => peer.end() }, { isLent: true })
-  })
-  const options = { host: LOCAL, port: listener.port, timeoutMs: 30_000 }
-  const socket = await env.net.connect(options)
-  const client = watch()
-  socket.start(client.handlers)
-  const total = 403 * sent.length
-  for (let i = 0; i < 400; i++) socket.write([sent])
-  await server.until(() => server.bytes() === 400 * sent.length)
-  // Small pieces between large ones, so that both kinds of memory are used in turn.
-  for (let i = 0; i < 64; i++) {
-    socket.write([sent.subarray(i * 1_024, (i + 1) * 1_024)])
-    await new Promise(resolve => setImmediate(resolve))
-    if (i % 32 === 31) await server.until(() => server.bytes() >= 400 * sent.length + i * 1_024)
-  }
-  for (let i = 0; i < 2; i++) socket.write([sent])
-  await server.until(() => server.bytes() === total)
-  t.equal(wrong, 0, 'bytes were overwritten before they were given back')
-  t.ok(at > 20_000_000)
-  t.ok(memories.size < 40, `${memories.size} buffers for ${total} bytes`)
-  t.throws(() => accepted[0]?.giveBack(keptBytes + 1), /more bytes given back/)
-  socket.end()
-  await client.until(() => client.closes() === 1)
-  await listener.close()
-})
-
-t.test(
-  'bytes that are read briefly arrive whole, in separate memory, and are not given back',
-  async t => {
-    const sent = env.random.bytes(2_000_000)
-    const briefAt = 100_000
-    const briefEnd = 1_700_001
-    const accepted: Socket[] = []
-    const memories = new Set<ArrayBufferLike>()
-    const lent: Buffer[] = []
-    let at = 0
-    let wrong = 0
-    let mixed = 0
-    const server = watch()
-    const listener = await env.net.listen({ host: LOCAL, port: 0 }, peer => {
-      accepted.push(peer)
-      let isBrief = false
-      const onData = (chunk: Buffer) => {
-        const start = at
-        at += chunk.length
-        if (!chunk.equals(sent.subarray(start, at))) wrong++
-        if (isBrief && start < briefEnd) {
-          memories.add(chunk.buffer)
-          if (at > briefEnd) mixed++
-        } else {
-          lent.push(chunk)
-        }
-        if (!isBrief && at >= briefAt) {
-          isBrief = true
-          peer.readBriefly(briefEnd - at)
-        }
-        server.handlers.onData(Buffer.from(chunk))
-      }
-      peer.start({ ...server.handlers, onData, onEnd: () => peer.end() }, { isLent: true })
-    })
-    const socket = await env.net.connect({ host: LOCAL, port: listener.port, timeoutMs: 30_000 })
-    const client = watch()
-    socket.start(client.handlers)
-    // The first chunk must end before the bytes that are read briefly.
-    socket.write([sent.subarray(0, briefAt)])
-    await server.until(() => server.bytes() === briefAt)
-    socket.write([sent.subarray(briefAt)])
-    await server.until(() => server.bytes() === sent.length)
-    t.equal(wrong, 0)
-    t.equal(mixed, 0, 'no chunk has bytes of both kinds')
-    t.equal(memories.size, 1)
-    const lentBytes = lent.reduce((sum, chunk) => sum + chunk.length, 0)
-    accepted[0]?.giveBack(lentBytes)
-    t.throws(() => accepted[0]?.giveBack(1), /more bytes given back/)
-    socket.end()
-    await client.until(() => client.closes() === 1)
-    await listener.close()
-  },
-)

@@ -15,8 +15,8 @@ import type {
 import { NetError } from '../errors.ts'
 import { NodeSocket } from './node-socket.ts'
 import { openFileLimit } from './open-file-limit.ts'
-import { adoptSocket, CAN_SHARE_READS, ReadBuffers } from './read-buffers.ts'
 import { clearTimeout, setTimeout } from './real-timers.ts'
+import { adoptSocket, CAN_SHARE_READS, SharedReads } from './shared-reads.ts'
 import { acceptTls, connectTls, contextOf, tlsError } from './tls-sockets.ts'
 
 const BACKLOG = 1024
@@ -40,11 +40,11 @@ export class NodeNet implements Net {
     })
     server.on('connection', accepted => {
       if (options.tls !== undefined) {
-        const secured = acceptTls(accepted, options.tls(), new ReadBuffers({ isTls: true }))
+        const secured = acceptTls(accepted, options.tls(), new SharedReads())
         onSocket(new NodeSocket(secured.socket, secured.reads))
         return
       }
-      const reads = new ReadBuffers()
+      const reads = new SharedReads()
       const adopted = adoptSocket(accepted, reads)
       onSocket(adopted === null ? new NodeSocket(accepted, null) : new NodeSocket(adopted, reads))
     })
@@ -76,7 +76,7 @@ export class NodeNet implements Net {
   connect(options: ConnectOptions): Promise<Socket> {
     const { host, port, timeoutMs, tls } = options
     return new Promise((resolve, reject) => {
-      const reads = CAN_SHARE_READS ? new ReadBuffers({ isTls: tls !== undefined }) : null
+      const reads = CAN_SHARE_READS ? new SharedReads() : null
       const socket =
         tls === undefined
           ? connectPlain({ host, port }, reads)
@@ -106,7 +106,7 @@ export class NodeNet implements Net {
 
 function connectPlain(
   where: { readonly host: string; readonly port: number },
-  reads: ReadBuffers | null,
+  reads: SharedReads | null,
 ): net.Socket {
   return net.connect({
     ...where,

@@ -9,8 +9,8 @@ import tls from 'node:tls'
 import { assert } from '../assert.ts'
 import type { Socket, SocketHandlers } from '../env.ts'
 import { NetError } from '../errors.ts'
-import type { ReadBuffers } from './read-buffers.ts'
 import { nextTick } from './real-timers.ts'
+import type { SharedReads } from './shared-reads.ts'
 import { REFUSED_EVENT } from './tls-refusal.ts'
 import { tlsError } from './tls-sockets.ts'
 import { TlsWrites } from './tls-writes.ts'
@@ -28,7 +28,7 @@ export class NodeSocket implements Socket {
   readonly localAddress: string
   readonly localPort: number
   readonly #socket: net.Socket
-  readonly #reads: ReadBuffers | null
+  readonly #reads: SharedReads | null
   /** Null: not encrypted. */
   readonly #tlsWrites: TlsWrites | null
   #handlers: SocketHandlers | null = null
@@ -44,7 +44,7 @@ export class NodeSocket implements Socket {
   #error: Error | null = null
 
   /** Without `reads`, the socket allocates a buffer for each read. */
-  constructor(socket: net.Socket, reads: ReadBuffers | null) {
+  constructor(socket: net.Socket, reads: SharedReads | null) {
     this.#socket = socket
     this.#reads = reads
     this.#tlsWrites = socket instanceof tls.TLSSocket ? new TlsWrites(socket) : null
@@ -66,9 +66,8 @@ export class NodeSocket implements Socket {
     return this.#pendingBytes + this.#sentBytes
   }
 
-  start(handlers: SocketHandlers, options: { readonly isLent?: boolean } = {}): void {
+  start(handlers: SocketHandlers): void {
     assert(this.#handlers === null, 'socket started twice')
-    if (options.isLent === true) this.#reads?.startLending()
     this.#handlers = handlers
     const socket = this.#socket
     let onData = (chunk: Buffer) => handlers.onData(chunk)
@@ -82,14 +81,6 @@ export class NodeSocket implements Socket {
     socket.on('close', () => this.#onClose())
     if (this.#reads === null) socket.on('data', (chunk: Buffer) => onData(chunk))
     else this.#reads.onChunk = chunk => onData(chunk)
-  }
-
-  giveBack(bytes: number): void {
-    this.#reads?.giveBack(bytes)
-  }
-
-  readBriefly(bytes: number): void {
-    this.#reads?.readBriefly(bytes)
   }
 
   write(chunks: readonly Buffer[], onFlushed?: () => void): boolean {

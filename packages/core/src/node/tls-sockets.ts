@@ -1,13 +1,13 @@
-// TLS over node:tls, with two things that its own server does not do: bytes are decrypted into our read
-// buffers (see read-buffers.ts: 1.3 instead of 2.1 CPU s/GB), and a client whose certificate is refused
+// TLS over node:tls, with two things that its own server does not do: bytes are decrypted into the shared
+// buffer (see shared-reads.ts: 1.3 instead of 2.1 CPU s/GB), and a client whose certificate is refused
 // is told so by an alert, so that it gives up instead of trying for ever.
 
 import net from 'node:net'
 import tls from 'node:tls'
 import type { ClientTls, ServerTls, TlsOptions } from '../env.ts'
 import { NetError } from '../errors.ts'
-import { CAN_SHARE_READS, type ReadBuffers } from './read-buffers.ts'
 import { clearTimeout, setTimeout } from './real-timers.ts'
+import { CAN_SHARE_READS, type SharedReads } from './shared-reads.ts'
 import { REFUSAL_LINGER_MS, refuseCertificate, type TlsHandle } from './tls-refusal.ts'
 
 /** A client that connects and does not finish the handshake is cut off. */
@@ -93,8 +93,8 @@ class AdoptingTlsSocket extends tls.TLSSocket {
 export function acceptTls(
   accepted: net.Socket,
   options: ServerTls,
-  reads: ReadBuffers,
-): { readonly socket: tls.TLSSocket; readonly reads: ReadBuffers | null } {
+  reads: SharedReads,
+): { readonly socket: tls.TLSSocket; readonly reads: SharedReads | null } {
   const common: tls.TLSSocketOptions = {
     isServer: true,
     secureContext: contextOf(options),
@@ -136,7 +136,7 @@ function watchHandshake(socket: tls.TLSSocket, { clientAuth }: ServerTls): void 
 export function connectTls(
   where: { readonly host: string; readonly port: number },
   options: ClientTls,
-  reads: ReadBuffers | null,
+  reads: SharedReads | null,
 ): tls.TLSSocket {
   return tls.connect({
     ...where,

@@ -45,9 +45,6 @@ export class SimSocket implements Socket {
   #unreadBytes = 0
   #lastArrivalMs = 0
   #received: Buffer[] = []
-  #isLending = false
-  #lent: Buffer[] = []
-  #briefBytes = 0
   #isPumping = false
   #needsDrain = false
   #isEnding = false
@@ -72,11 +69,6 @@ export class SimSocket implements Socket {
     return this.#bufferedBytes
   }
 
-  /** Received bytes whose memory was not given back. */
-  get lentBytes(): number {
-    return this.#lent.reduce((sum, chunk) => sum + chunk.length, 0)
-  }
-
   get peerMachine(): string {
     return this.#peer?.life.machine ?? ''
   }
@@ -85,10 +77,9 @@ export class SimSocket implements Socket {
     this.#peer = peer
   }
 
-  start(handlers: SocketHandlers, options: { readonly isLent?: boolean } = {}): void {
+  start(handlers: SocketHandlers): void {
     assert(this.#handlers === null, 'socket started twice')
     this.#handlers = handlers
-    this.#isLending = options.isLent === true
     this.#readState = 'flowing'
     // The other end may have died before the connection was handed over.
     const closed = this.#unreportedClose
@@ -99,25 +90,6 @@ export class SimSocket implements Socket {
   assertStarted(): void {
     const isStarted = this.#handlers !== null || this.#isClosed
     assert(isStarted, 'socket was not started in the turn in which it was received')
-  }
-
-  /** Overwrites the bytes, so that code that still uses them fails. */
-  giveBack(bytes: number): void {
-    let left = bytes
-    while (left > 0) {
-      const oldest = this.#lent[0]
-      assert(oldest !== undefined, 'more bytes given back than were lent', { bytes, left })
-      const here = Math.min(left, oldest.length)
-      oldest.fill(0xdb, 0, here)
-      left -= here
-      if (here === oldest.length) this.#lent.shift()
-      else this.#lent[0] = oldest.subarray(here)
-    }
-  }
-
-  readBriefly(bytes: number): void {
-    assert(this.#isLending, 'bytes are read briefly only where they are lent')
-    this.#briefBytes += bytes
   }
 
   write(chunks: readonly Buffer[], onFlushed?: () => void): boolean {
@@ -259,37 +231,18 @@ export class SimSocket implements Socket {
 
   #deliverReceived(): void {
     while (this.#readState === 'flowing' && !this.#isClosed) {
-      const bytes = this.#takeReceived()
+      const bytes = this.#received.shift()
       if (bytes === undefined) break
       this.#peer?.consumed(bytes.length)
-      this.#deliver(bytes)
+      this.#handlers?.onData(bytes)
+      // Code that still uses them gets garbage.
+      bytes.fill(0xdb)
     }
     if (this.#received.length > 0 || this.#readState !== 'flowing' || this.#isClosed) return
     if (!this.#hasReceivedEnd || this.#hasReportedEnd) return
     this.#hasReportedEnd = true
     this.#handlers?.onEnd()
     if (this.#hasSentEnd) this.#close(null)
-  }
-
-  /**
-   * Returns the bytes that arrived together. Bytes that are read briefly are returned separately.
-   */
-  #takeReceived(): Buffer | undefined {
-    const first = this.#received[0]
-    if (first === undefined || this.#briefBytes === 0 || first.length <= this.#briefBytes) {
-      return this.#received.shift()
-    }
-    this.#received[0] = first.subarray(this.#briefBytes)
-    return first.subarray(0, this.#briefBytes)
-  }
-
-  #deliver(bytes: Buffer): void {
-    const isBrief = this.#briefBytes > 0
-    if (isBrief) this.#briefBytes -= bytes.length
-    else if (this.#isLending) this.#lent.push(bytes)
-    this.#handlers?.onData(bytes)
-    // Code that still uses them gets garbage.
-    if (isBrief) bytes.fill(0xdb)
   }
 
   /** The other end removed bytes from its kernel buffer. */

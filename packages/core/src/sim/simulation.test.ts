@@ -12,7 +12,7 @@ function collector(): SocketHandlers & { received: Buffer[]; closed: (Error | nu
   return {
     received,
     closed,
-    onData: chunk => received.push(chunk),
+    onData: chunk => received.push(Buffer.from(chunk)),
     onEnd: () => undefined,
     onDrain: () => undefined,
     onClose: error => closed.push(error),
@@ -23,7 +23,7 @@ async function startEcho(env: Env, sockets: Socket[] = []): Promise<void> {
   await env.net.listen({ host: '0.0.0.0', port: 9092 }, socket => {
     sockets.push(socket)
     socket.start({
-      onData: chunk => void socket.write([chunk]),
+      onData: chunk => void socket.write([Buffer.from(chunk)]),
       onEnd: () => socket.end(),
       onDrain: () => undefined,
       onClose: () => undefined,
@@ -119,60 +119,23 @@ t.test('an orderly end closes both sides once, without an error', async t => {
   t.equal(sim.network.sockets.size, 0)
 })
 
-t.test('bytes that were given back are overwritten', async t => {
+t.test('a chunk is overwritten after its call, so that code that keeps it fails', async t => {
   const sim = new Simulation({ seed: 55, netFaults: { splitChance: 0.5 } })
-  const chunks: Buffer[] = []
+  const kept: Buffer[] = []
+  let seen = ''
   await sim.env('server').net.listen({ host: 'server', port: 9092 }, socket => {
     const onData = (chunk: Buffer) => {
-      chunks.push(chunk)
-      socket.giveBack(chunk.length - 1)
+      seen += chunk.toString()
+      kept.push(chunk)
     }
-    socket.start({ ...collector(), onData }, { isLent: true })
+    socket.start({ ...collector(), onData })
   })
   const socket = await sim.complete(sim.env('client').net.connect(ADDRESS))
   socket.start(collector())
   socket.write([Buffer.from('0123456789')])
   await sim.run({ forMs: 10 })
-  const left = Buffer.concat(chunks)
-  t.equal(left.filter(byte => byte !== 0xdb).length, chunks.length)
-  t.equal(left[0], 0xdb)
-})
-
-t.test('bytes that are read briefly arrive in separate chunks and are overwritten', async t => {
-  const sim = new Simulation({ seed: 56, netFaults: { splitChance: 0.5 } })
-  const seen: string[] = []
-  const kept: Buffer[] = []
-  const peers: Socket[] = []
-  await sim.env('server').net.listen({ host: 'server', port: 9092 }, socket => {
-    peers.push(socket)
-    const onData = (chunk: Buffer) => {
-      const isFirst = seen.length === 0
-      seen.push(chunk.toString())
-      kept.push(chunk)
-      if (isFirst) socket.readBriefly(20 - chunk.length)
-    }
-    socket.start({ ...collector(), onData }, { isLent: true })
-  })
-  const socket = await sim.complete(sim.env('client').net.connect(ADDRESS))
-  socket.start(collector())
-  socket.write([Buffer.from('first')])
-  await sim.run({ forMs: 10 })
-  socket.write([Buffer.from('read briefly...and kept')])
-  await sim.run({ forMs: 10 })
-  t.equal(seen.join(''), 'firstread briefly...and kept')
-  let bytes = 0
-  const ends = seen.map(text => {
-    bytes += text.length
-    return bytes
-  })
-  t.ok(ends.includes(20), 'a chunk ends where brief reading does')
-  const isOverwritten = kept.map(chunk => chunk.every(byte => byte === 0xdb))
-  t.same(
-    isOverwritten,
-    ends.map((end, i) => i > 0 && end <= 20),
-  )
-  peers[0]?.giveBack(seen[0]!.length + 'and kept'.length)
-  t.throws(() => peers[0]?.giveBack(1), /more bytes given back/)
+  t.equal(seen, '0123456789')
+  t.same(Buffer.concat(kept), Buffer.alloc(10, 0xdb))
 })
 
 t.test('connecting is refused without a listener and times out over a cut link', async t => {

@@ -3,7 +3,12 @@
 // cannot be sent is dropped, since the consensus repeats what matters.
 
 import { type Env, errorMessage, type Socket, type Timer } from '@weir/core'
-import { decodeMessage, decodeResponseHeader, encodeRequestFrame } from '@weir/protocol'
+import {
+  decodeMessage,
+  decodeResponseHeader,
+  encodeRequestFrame,
+  FrameSplitter,
+} from '@weir/protocol'
 import {
   decodeTransportResponse,
   encodeTransportRequest,
@@ -11,9 +16,8 @@ import {
   type Member,
   type Message,
 } from '@weir/raft'
-import { FrameCollector } from './frames.ts'
 import type { Identity, Refusal } from './identity.ts'
-import { quorumApi, TRANSPORT_VERSION } from './private-api.ts'
+import { MAX_FRAME_BYTES, quorumApi, TRANSPORT_VERSION } from './private-api.ts'
 
 const CONNECT_TIMEOUT_MS = 1000
 const HELLO_TIMEOUT_MS = 2000
@@ -234,13 +238,11 @@ export class PeerLink {
       socket.destroy()
     })
     this.#state = { kind: 'greeting', socket, timer }
-    const frames = new FrameCollector()
+    const frames = new FrameSplitter(MAX_FRAME_BYTES)
     this.#unansweredMs = []
     socket.start({
       onData: chunk => {
-        const complete = frames.push(chunk)
-        if (complete === null) socket.destroy()
-        else for (const frame of complete) this.#answered(socket, frame)
+        if (!frames.push(chunk, frame => this.#answered(socket, frame))) socket.destroy()
       },
       onEnd: () => socket.destroy(),
       onDrain: () => {},

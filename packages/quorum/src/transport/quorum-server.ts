@@ -2,10 +2,14 @@
 // with a controller listener serves `Transport.accept()` there.
 
 import { type Env, errorMessage, type Listener, type Socket } from '@weir/core'
-import { decodeMessage, decodeRequestHeader, encodeResponseFrame } from '@weir/protocol'
+import {
+  decodeMessage,
+  decodeRequestHeader,
+  encodeResponseFrame,
+  FrameSplitter,
+} from '@weir/protocol'
 import type { Endpoint } from './endpoint.ts'
-import { FrameCollector } from './frames.ts'
-import { quorumApi } from './private-api.ts'
+import { MAX_FRAME_BYTES, quorumApi } from './private-api.ts'
 import type { Transport } from './transport.ts'
 
 export class QuorumServer {
@@ -30,17 +34,15 @@ export class QuorumServer {
   #serve(socket: Socket): void {
     this.#sockets.add(socket)
     const endpoint = this.#transport().accept()
-    const frames = new FrameCollector()
+    const frames = new FrameSplitter(MAX_FRAME_BYTES)
     // One request per connection at a time, as on the controller listener.
     let last: Promise<void> = Promise.resolve()
     socket.start({
       onData: chunk => {
-        const complete = frames.push(chunk)
-        if (complete === null) {
-          socket.destroy()
-          return
-        }
-        for (const frame of complete) last = last.then(() => this.#answer(socket, endpoint, frame))
+        const isSound = frames.push(chunk, frame => {
+          last = last.then(() => this.#answer(socket, endpoint, frame))
+        })
+        if (!isSound) socket.destroy()
         this.#env.log.background(last, 'requests of a node')
       },
       onEnd: () => socket.destroy(),

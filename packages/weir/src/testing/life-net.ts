@@ -94,29 +94,18 @@ class LifeSocket implements Socket {
     return this.#socket.bufferedBytes
   }
 
-  start(handlers: SocketHandlers, options?: { readonly isLent?: boolean }): void {
+  start(handlers: SocketHandlers): void {
     this.#isStarted = true
     const onClose = (error: Error | null) => {
       this.#onClosed()
       handlers.onClose(error)
     }
-    this.#socket.start(
-      {
-        onData: chunk => handlers.onData(chunk),
-        onEnd: () => handlers.onEnd(),
-        onDrain: () => handlers.onDrain(),
-        onClose,
-      },
-      options,
-    )
-  }
-
-  giveBack(bytes: number): void {
-    this.#socket.giveBack(bytes)
-  }
-
-  readBriefly(bytes: number): void {
-    this.#socket.readBriefly(bytes)
+    this.#socket.start({
+      onData: chunk => handlers.onData(chunk),
+      onEnd: () => handlers.onEnd(),
+      onDrain: () => handlers.onDrain(),
+      onClose,
+    })
   }
 
   write(chunks: readonly Buffer[], onFlushed?: () => void): boolean {
