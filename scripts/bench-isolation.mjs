@@ -4,7 +4,7 @@
 // another machine. Every round measures the good one alone and then beside one kind of bad ones, for
 // each kind: the ratios of these pairs count. With --elsewhere also while they flood another broker,
 // which shows how much of it is the machine.
-import { fork, spawn } from 'node:child_process'
+import { fork, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { constants, setPriority, tmpdir } from 'node:os'
@@ -78,7 +78,7 @@ async function besidePeers(kind, run, use) {
   const child = fork(fileURLToPath(import.meta.url), {
     env: { ...process.env, WEIR_BAD_PEERS: JSON.stringify(options) },
   })
-  setPriority(child.pid, constants.priority.PRIORITY_LOW)
+  giveWay(child.pid)
   try {
     await once(child, 'message')
     // Their first requests come all at once; what counts is what they do to others for good.
@@ -91,6 +91,12 @@ async function besidePeers(kind, run, use) {
     child.kill('SIGKILL')
     await once(child, 'exit')
   }
+}
+
+/** With a low priority alone Linux lets a process finish its slice of some milliseconds. */
+function giveWay(pid) {
+  setPriority(pid, constants.priority.PRIORITY_LOW)
+  spawnSync('chrt', ['--idle', '--all-tasks', '--pid', '0', String(pid)])
 }
 
 async function startBroker(directory) {
