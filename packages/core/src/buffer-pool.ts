@@ -4,7 +4,7 @@
 //
 // Invariant: at most `keptBytes` are held while unused.
 
-const SMALLEST_SHIFT = 14
+const SMALLEST_SHIFT = 11
 const LARGEST_SHIFT = 23
 
 export class BufferPool {

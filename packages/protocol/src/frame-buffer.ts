@@ -14,7 +14,7 @@ import { FRAME_SIZE_BYTES } from './frames.ts'
 /** A frame that is longer than this is never in memory that is reused. */
 export const MAX_REUSED_BYTES = 1024 * 1024
 /** Smaller blocks are cheap to allocate. */
-const MIN_REUSED_BYTES = 8 * 1024
+const MIN_REUSED_BYTES = 2 * 1024
 /** The fractions of a frame that have to arrive before it gets memory for all of it. */
 const REUSED_FROM = 1 / 8
 const NEW_FROM = 1 / 64

@@ -22,6 +22,13 @@ const LOW_WATER_BYTES = 64 * 1024
 /** Up to this size, copying is cheaper than a list of buffers. */
 const JOIN_BYTES = 16 * 1024
 
+/** What is written in one turn. */
+interface Write {
+  readonly chunks: Buffer[]
+  bytes: number
+  readonly onFlushed: (() => void)[]
+}
+
 export class NodeSocket implements Socket {
   readonly remoteAddress: string
   readonly remotePort: number
@@ -32,13 +39,15 @@ export class NodeSocket implements Socket {
   /** Null: not encrypted. */
   readonly #tlsWrites: TlsWrites | null
   #handlers: SocketHandlers | null = null
-  #pending: Buffer[] = []
-  #pendingBytes = 0
+  /**
+   * Null between turns. An empty list would grow old on a connection that waits, and what is put into an
+   * old object survives the next garbage collections.
+   */
+  #pending: Write | null = null
   /** Bytes that were passed to the stream and not confirmed yet. */
   #sentBytes = 0
-  #pendingFlushed: (() => void)[] = []
-  readonly #unflushed: (readonly (() => void)[])[] = []
-  #isFlushScheduled = false
+  /** Passed to the stream and not confirmed yet, oldest first; only those that somebody waits for. */
+  readonly #unconfirmed: Write[] = []
   #needsDrain = false
   #isEnding = false
   #error: Error | null = null
@@ -63,7 +72,7 @@ export class NodeSocket implements Socket {
   }
 
   get bufferedBytes(): number {
-    return this.#pendingBytes + this.#sentBytes
+    return (this.#pending?.bytes ?? 0) + this.#sentBytes
   }
 
   start(handlers: SocketHandlers): void {
@@ -88,16 +97,17 @@ export class NodeSocket implements Socket {
       if (onFlushed !== undefined) nextTick(onFlushed)
       return false
     }
-    for (const chunk of chunks) {
-      this.#pending.push(chunk)
-      this.#pendingBytes += chunk.length
-    }
-    if (onFlushed !== undefined) this.#pendingFlushed.push(onFlushed)
-    if (!this.#isFlushScheduled) {
-      this.#isFlushScheduled = true
+    if (this.#pending === null) {
+      this.#pending = { chunks: [], bytes: 0, onFlushed: [] }
       // Runs after this callback of the event loop and its microtasks.
       nextTick(flushSocket, this)
     }
+    const write = this.#pending
+    for (const chunk of chunks) {
+      write.chunks.push(chunk)
+      write.bytes += chunk.length
+    }
+    if (onFlushed !== undefined) write.onFlushed.push(onFlushed)
     if (this.bufferedBytes <= HIGH_WATER_BYTES) return true
     this.#needsDrain = true
     return false
@@ -126,16 +136,13 @@ export class NodeSocket implements Socket {
 
   /** Passes the data that was queued in this turn to the stream. */
   flush(): void {
-    this.#isFlushScheduled = false
-    const chunks = this.#pending
-    if (chunks.length === 0 || this.#socket.destroyed) return
-    const bytes = this.#pendingBytes
-    this.#pending = []
-    this.#pendingBytes = 0
+    const write = this.#pending
+    if (write === null || this.#socket.destroyed) return
+    this.#pending = null
+    const { chunks, bytes } = write
     this.#sentBytes += bytes
-    this.#unflushed.push(this.#pendingFlushed)
-    this.#pendingFlushed = []
-    const onWritten = () => this.#onWritten(bytes)
+    if (write.onFlushed.length > 0) this.#unconfirmed.push(write)
+    const onWritten = () => this.#onWritten(write)
     const [first] = chunks
     if (this.#tlsWrites !== null) {
       this.#tlsWrites.write(chunks, onWritten)
@@ -153,9 +160,12 @@ export class NodeSocket implements Socket {
     }
   }
 
-  #onWritten(bytes: number): void {
-    this.#sentBytes -= bytes
-    for (const onFlushed of this.#unflushed.shift() ?? []) onFlushed()
+  #onWritten(write: Write): void {
+    this.#sentBytes -= write.bytes
+    if (this.#unconfirmed[0] === write) {
+      this.#unconfirmed.shift()
+      for (const onFlushed of write.onFlushed) onFlushed()
+    }
     if (!this.#needsDrain || this.#socket.destroyed || this.bufferedBytes > LOW_WATER_BYTES) return
     this.#needsDrain = false
     this.#handlers?.onDrain()
@@ -163,12 +173,10 @@ export class NodeSocket implements Socket {
 
   #onClose(): void {
     this.#isEnding = true
-    this.#pending = []
-    this.#pendingBytes = 0
-    this.#unflushed.push(this.#pendingFlushed)
-    this.#pendingFlushed = []
-    for (const callbacks of this.#unflushed.splice(0)) {
-      for (const onFlushed of callbacks) onFlushed()
+    if (this.#pending !== null) this.#unconfirmed.push(this.#pending)
+    this.#pending = null
+    for (const write of this.#unconfirmed.splice(0)) {
+      for (const onFlushed of write.onFlushed) onFlushed()
     }
     this.#handlers?.onClose(this.#closeError())
   }

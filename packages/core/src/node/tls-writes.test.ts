@@ -52,7 +52,7 @@ t.test('connections that wait together do not share the memory of their writes',
 
 t.test('each write is confirmed when all of it is sent, and the end comes last', async t => {
   const { tls, socket, writes, drain } = slowSocket()
-  const responses = [response(1, 3_000_000, 1), response(1, 10, 11), response(3, 200_000, 21)]
+  const responses = [response(1, 3_000_000, 1), [], response(3, 200_000, 21)]
   const confirmed: number[] = []
   let bytes = 0
   responses.forEach((chunks, index) => {

@@ -11,6 +11,7 @@ const MAX_WRITE_BYTES = 512 * 1024
 const ALONE_BYTES = 256 * 1024
 /** Up to this size new memory is cheap. */
 const SMALL_BYTES = 4 * 1024
+const NOTHING = Buffer.alloc(0)
 
 const pool = new BufferPool(8 * MAX_WRITE_BYTES)
 
@@ -31,10 +32,8 @@ export class TlsWrites {
 
   /** `onWritten` is called when the kernel has all of it, and not at all if the socket dies before. */
   write(chunks: readonly Buffer[], onWritten: () => void): void {
-    const last = chunks.length - 1
-    chunks.forEach((chunk, index) => {
-      this.#split(chunk, index === last ? onWritten : null)
-    })
+    for (const chunk of chunks.slice(0, -1)) this.#split(chunk, null)
+    this.#split(chunks.at(-1) ?? NOTHING, onWritten)
     this.#pump()
   }
 
