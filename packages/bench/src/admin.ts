@@ -65,8 +65,6 @@ export class Admin {
     const request = { topicNames: [name], timeoutMs: CALL_TIMEOUT_MS }
     const { responses } = await this.#rpc.call(deleteTopicsApi, { version: 3 }, request)
     const code = responses[0]?.errorCode ?? 0
-    // A request that is repeated after a change of the controller finds the topic deleted.
-    if (errorName(code) === 'UNKNOWN_TOPIC_OR_PARTITION') return
     if (code !== 0) throw new BenchError(`cannot delete the topic ${name}: ${errorName(code)}`)
   }
 

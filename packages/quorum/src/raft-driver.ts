@@ -301,6 +301,7 @@ export class RaftDriver {
    */
   #kick(): void {
     this.#leadershipMayHaveChanged()
+    if (!this.#isStopped) this.#send(this.#raft.heartbeats())
     if (this.#isScheduled || this.#pump !== null || this.#isStopped) return
     if (!this.#raft.hasReady()) return
     this.#isScheduled = true

@@ -3,6 +3,9 @@
 //
 // It reads no clock, does no I/O and takes its randomness as a function. It accepts input between
 // `ready()` and `advance()`; the effects are in the next `ready()`.
+//
+// A sync may take longer than an election timeout. So heartbeats do not wait for it, and the time that
+// a node spends writing does not count toward its own timeout.
 
 import { assert } from '@weir/core'
 import { decodeConfigChange } from './codec.ts'
@@ -41,6 +44,10 @@ import { UncommittedBudget } from './uncommitted-budget.ts'
 
 /** An observer that is silent for this many election timeouts is removed. */
 const OBSERVER_TIMEOUTS = 10
+/** A leader whose round takes this many election timeouts falls silent, so that another one is elected. */
+const HUNG_DISK_TIMEOUTS = 10
+/** Others may write as slowly as this node: it waits for them for this multiple of its own time. */
+const PATIENCE_FACTOR = 2
 
 function isFromLeader(message: Message): boolean {
   return message.type === 'append' || message.type === 'heartbeat' || message.type === 'snapshot'
@@ -49,6 +56,10 @@ function isFromLeader(message: Message): boolean {
 export class Raft {
   readonly #state: RaftState
   readonly #ready: ReadyBuilder
+  /** How long the outstanding round has taken, up to `#hungTicks`. */
+  #roundTicks = 0
+  /** For how long the election timeout still stands still after a slow round. */
+  #patienceTicks = 0
 
   constructor(options: RaftOptions) {
     this.#state = new RaftState(options)
@@ -119,12 +130,21 @@ export class Raft {
   /** Advances the node's time by one tick of the driver's clock. */
   tick(): void {
     const state = this.#state
+    const { isOutstanding } = this.#ready
+    if (isOutstanding) this.#roundTicks = Math.min(this.#roundTicks + 1, this.#hungTicks)
+    const isPatient = this.#patienceTicks > 0
+    if (isPatient) this.#patienceTicks--
+    if (state.isLeader ? this.#roundTicks === this.#hungTicks : isOutstanding || isPatient) return
     state.electionElapsed++
     if (state.isLeader) this.#tickLeader()
     else if (state.electionElapsed >= state.electionTimeoutTicks && state.canCampaign()) {
       state.electionElapsed = 0
       campaign(state, 'pre-vote')
     }
+  }
+
+  get #hungTicks(): number {
+    return this.#state.limits.electionTicks * HUNG_DISK_TIMEOUTS
   }
 
   #tickLeader(): void {
@@ -380,9 +400,18 @@ export class Raft {
     return this.#ready.take()
   }
 
+  /** Between `ready()` and `advance()`: the messages to send now, which show that this node lives. */
+  heartbeats(): Message[] {
+    const isSilent = this.#state.isLeader && this.#roundTicks === this.#hungTicks
+    return this.#ready.isOutstanding && !isSilent ? this.#ready.takeHeartbeats() : []
+  }
+
   /** The work of the last `ready()` is done: written, sent and applied. */
   advance(): void {
     const state = this.#state
+    // The first tick may fall into the shortest round.
+    this.#patienceTicks = Math.max(this.#patienceTicks, (this.#roundTicks - 1) * PATIENCE_FACTOR)
+    this.#roundTicks = 0
     const { committed } = this.#ready.finish()
     const own = state.tracker.progressOf(state.id)
     if (state.isLeader && own?.acknowledge(state.log.stableIndex) === true)

@@ -21,11 +21,34 @@ export class ReadyBuilder {
   /** The last entry that was given to the driver: the log on disk may reach this far. */
   #writtenIndex: number
   #outstanding: Ready | null = null
+  /** The term before the outstanding round: it is on disk. */
+  #syncedTerm: number
+  /** The messages at the start of the outbox that `takeHeartbeats` has left there. */
+  #heldCount = 0
 
   constructor(state: RaftState, hardState: HardState | null) {
     this.#state = state
     this.#written = hardState ?? NO_HARD_STATE
+    this.#syncedTerm = this.#written.term
     this.#writtenIndex = state.log.lastIndex
+  }
+
+  /** Whether the driver is working on a round. */
+  get isOutstanding(): boolean {
+    return this.#outstanding !== null
+  }
+
+  /** Removes the heartbeats and their replies from the outbox, as far as their term is on disk. */
+  takeHeartbeats(): Message[] {
+    const { outbox } = this.#state
+    const taken: Message[] = []
+    for (const message of outbox.splice(this.#heldCount)) {
+      const isHeartbeat = message.type === 'heartbeat' || message.type === 'heartbeat-reply'
+      if (isHeartbeat && message.term <= this.#syncedTerm) taken.push(message)
+      else outbox.push(message)
+    }
+    this.#heldCount = outbox.length
+    return taken
   }
 
   hasWork(): boolean {
@@ -107,6 +130,7 @@ export class ReadyBuilder {
     for (const message of this.#state.outbox)
       (this.#isFree(message) ? messages : promises).push(message)
     this.#state.outbox = []
+    this.#heldCount = 0
     return { messages, promises }
   }
 
@@ -127,6 +151,7 @@ export class ReadyBuilder {
     const ready = this.#outstanding
     assert(ready !== null, 'advance() without ready()')
     this.#outstanding = null
+    this.#syncedTerm = this.#written.term
     const { log } = this.#state
     const last = ready.entries.at(-1)
     if (last !== undefined) log.markStable({ term: last.term, index: last.index })

@@ -82,18 +82,18 @@ t.test(
 
 /** The first seeds that notice the planted bugs. If a seed no longer does, a check was lost. */
 const FOUND_BY: Readonly<Record<string, number>> = {
-  'send-before-sync': 1,
-  'no-check-quorum': 8,
-  'read-unconfirmed': 5,
-  'read-early': 17,
-  'commit-old-term': 203,
-  'no-joint': 45,
+  'send-before-sync': 2,
+  'no-check-quorum': 3,
+  'read-unconfirmed': 17,
+  'read-early': 11,
+  'commit-old-term': 166,
+  'no-joint': 123,
   'commit-unclamped': 1,
-  'log-before-snapshot': 102,
+  'log-before-snapshot': 631,
   'damaged-votes': 4,
   'wiped-returns': 5,
   'sync-error-ignored': 2,
-  unbounded: 5,
+  unbounded: 1,
 }
 
 for (const bug of PLANTED_BUGS) {

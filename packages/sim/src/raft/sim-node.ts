@@ -157,6 +157,7 @@ export class SimNode {
     try {
       while (this.raft !== null && !this.#isBusy && this.raft.hasReady())
         this.#beginRound(this.raft)
+      if (this.raft !== null) this.#send(this.raft.heartbeats())
     } finally {
       this.#isKicking = false
     }
