@@ -6,7 +6,7 @@
 // invariant.
 
 import { hostname } from 'node:os'
-import { type Env, errorMessage, OperatorError } from '@weir/core'
+import { type Env, errorMessage, hostBeforePort, OperatorError } from '@weir/core'
 import type { BrokerSettings } from '@weir/settings'
 import { answerConsoles } from './http/console.ts'
 import type { BoundListener } from './node/node-listeners.ts'
@@ -141,7 +141,7 @@ function suggest(node: WeirNode, command: string, options: string | undefined): 
 
 function addressOf({ host, port }: BoundListener): string {
   const shown = host === '' ? '0.0.0.0' : host
-  return shown.includes(':') ? `[${shown}]:${port}` : `${shown}:${port}`
+  return `${hostBeforePort(shown)}:${port}`
 }
 
 /** Exits after a bug of ours, or when nothing can be guaranteed any more. */

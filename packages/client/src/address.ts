@@ -1,5 +1,7 @@
 // Parses addresses as users write them: HOST:PORT or [v6]:PORT, separated by commas.
 
+import { hostBeforePort } from '@weir/core'
+
 export interface Address {
   readonly host: string
   readonly port: number
@@ -21,5 +23,5 @@ export function parseAddresses(text: string): Address[] | null {
 }
 
 export function formatAddress({ host, port }: Address): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
+  return `${hostBeforePort(host)}:${port}`
 }

@@ -45,6 +45,7 @@ export type {
 } from './env.ts'
 export { DiskError, errorMessage, isOutOfSpace, NetError, OperatorError } from './errors.ts'
 export { FewAtOnce } from './few-at-once.ts'
+export { hostBeforePort, isLoopback, isWildcard } from './host.ts'
 export {
   HttpError,
   type HttpListener,

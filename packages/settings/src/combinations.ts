@@ -1,7 +1,7 @@
 // Conditions that several settings must fulfil together. Each problem is one sentence for the
 // operator.
 
-import { parseSetting } from '@weir/core'
+import { isWildcard, parseSetting } from '@weir/core'
 import type { BrokerSettings } from './broker-settings.ts'
 import type { BrokerKey } from './broker-table.ts'
 import { interBrokerProblems, protocolProblems, securityProblems } from './listener-security.ts'
@@ -82,7 +82,7 @@ function listenerProblems(settings: BrokerSettings): string[] {
       const { name, host } = listener
       if (names.has(name)) problems.push(`${key} has the name ${name} twice`)
       names.add(name)
-      if (key === 'advertised.listeners' && ['', '0.0.0.0', '::'].includes(host)) {
+      if (key === 'advertised.listeners' && isWildcard(host)) {
         problems.push(`advertised.listeners has '${text}', to which no client can connect`)
       }
       if (key === 'listeners') problems.push(...securityProblems(settings, name))

@@ -1,5 +1,6 @@
 // Finds settings that expose a node to strangers on the network, or hide its console from friends.
 
+import { hostBeforePort, isLoopback } from '@weir/core'
 import type { BrokerSettings } from './broker-settings.ts'
 import { superUsers } from './checks.ts'
 import {
@@ -22,7 +23,6 @@ export interface Exposure {
 }
 
 const ANONYMOUS = 'User:ANONYMOUS'
-const LOOPBACK = /^(127\.\d+\.\d+\.\d+|::1|localhost)$/i
 
 /**
  * Returns the problems of listeners that are reachable from other machines without a log-in, that
@@ -32,7 +32,7 @@ const LOOPBACK = /^(127\.\d+\.\d+\.\d+|::1|localhost)$/i
 export function exposureProblems(settings: BrokerSettings): Exposure[] {
   const { clients, controller } = nodeListeners(settings)
   const all = [...clients, ...(controller === null ? [] : [controller])]
-  const reachable = all.filter(({ host }) => !LOOPBACK.test(host))
+  const reachable = all.filter(({ host }) => !isLoopback(host))
   const mayEverything = isAllowedEverything(settings)
   const problems: Exposure[] = []
   const open = reachable.filter(({ name }) => mayEverything && isOpen(settings, name))
@@ -75,7 +75,7 @@ function trustsStrangers(settings: BrokerSettings, name: string): boolean {
  */
 export function hasOpenListener(settings: BrokerSettings, isFromHere: boolean): boolean {
   return nodeListeners(settings).clients.some(
-    ({ name, host }) => isOpen(settings, name) && (isFromHere || !LOOPBACK.test(host)),
+    ({ name, host }) => isOpen(settings, name) && (isFromHere || !isLoopback(host)),
   )
 }
 
@@ -86,7 +86,7 @@ export function hasOpenListener(settings: BrokerSettings, isFromHere: boolean): 
 function hiddenConsole(settings: BrokerSettings): Exposure[] {
   const address = httpListen(settings)
   const isOff = address === null || settings.get('weir.console.mode') === 'off'
-  if (isOff || LOOPBACK.test(address.host) || !isOpenWithoutAcls(settings)) return []
+  if (isOff || isLoopback(address.host) || !isOpenWithoutAcls(settings)) return []
   if (!hasOpenListener(settings, true) || hasOpenListener(settings, false)) return []
   const isSecure = settings.get('weir.http.security.protocol') === 'SSL'
   if (isSecure || settings.get('weir.console.plain.login')) return []
@@ -147,6 +147,6 @@ function sendsPasswords(settings: BrokerSettings, name: string): boolean {
 
 function addressesOf(listeners: readonly ListenerAddress[]): string {
   return listeners
-    .map(({ host, port }) => `${host.includes(':') ? `[${host}]` : host || '0.0.0.0'}:${port}`)
+    .map(({ host, port }) => `${hostBeforePort(host || '0.0.0.0')}:${port}`)
     .join(' and ')
 }

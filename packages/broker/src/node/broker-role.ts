@@ -5,7 +5,7 @@
 // registers, creates the partitions and coordinators, waits to be unfenced, and serves clients. The
 // stop uses the reverse order, and ends with the marker of a clean shutdown.
 
-import type { Env } from '@weir/core'
+import { type Env, isWildcard } from '@weir/core'
 import type { LogManager } from '@weir/log'
 import { allocateProducerIdsApi, errorName, KafkaError } from '@weir/protocol'
 import { interBrokerListener } from '@weir/settings'
@@ -34,7 +34,7 @@ import { BrokerAddresses } from './broker-addresses.ts'
 import { cleanEpochOf, openLogs } from './broker-logs.ts'
 import { ClientListeners } from './client-listeners.ts'
 import type { ControlPlane } from './control-plane.ts'
-import { type BoundListener, isWildcard } from './node-listeners.ts'
+import type { BoundListener } from './node-listeners.ts'
 import type { ListenerUser, OwnClient } from './own-client.ts'
 import { TransactionRole } from './transaction-role.ts'
 

@@ -2,7 +2,7 @@
 // socket.
 
 import type { Address } from '@weir/client'
-import { assert, type Env } from '@weir/core'
+import { assert, type Env, isWildcard } from '@weir/core'
 import type { BrokerRegistrationRequestInit } from '@weir/protocol'
 import { interBrokerListener, securityProtocolOf } from '@weir/settings'
 import type { Services } from '../handlers/services.ts'
@@ -12,7 +12,7 @@ import type { BrokerServer, ServerAccess } from '../server/broker-server.ts'
 import { Dispatcher } from '../server/dispatch.ts'
 import type { RequestInterceptor } from '../server/request-interceptor.ts'
 import type { ControlPlane } from './control-plane.ts'
-import { advertisedAddress, type BoundListener, isWildcard, listen } from './node-listeners.ts'
+import { advertisedAddress, type BoundListener, listen } from './node-listeners.ts'
 import { type ListenerUser, nodeClient, type OwnClient, userClient } from './own-client.ts'
 
 export interface ClientListenersOptions {

@@ -1,6 +1,6 @@
 // The listeners of a node, and the addresses that it announces.
 
-import { OperatorError } from '@weir/core'
+import { isWildcard, OperatorError } from '@weir/core'
 import type { ListenerAddress, NodeListeners } from '@weir/settings'
 import type { BrokerServer } from '../server/broker-server.ts'
 
@@ -16,12 +16,6 @@ const REASONS: Readonly<Record<string, string>> = {
   ENOTFOUND: 'unknown host name',
   EAI_AGAIN: 'the host name cannot be resolved at the moment',
   EACCES: 'ports below 1024 need special permission',
-}
-
-const WILDCARDS: ReadonlySet<string> = new Set(['', '0.0.0.0', '::'])
-
-export function isWildcard(host: string): boolean {
-  return WILDCARDS.has(host)
 }
 
 /**

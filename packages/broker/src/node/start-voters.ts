@@ -3,13 +3,13 @@
 // were named when the data was formatted.
 
 import { type Address, parseAddresses } from '@weir/client'
-import { DiskError, type Env, OperatorError } from '@weir/core'
+import { DiskError, type Env, isWildcard, OperatorError } from '@weir/core'
 import { knowsQuorum } from '@weir/quorum'
 import { type BrokerSettings, parseVoter, quorumVoters, type Voter } from '@weir/settings'
 import { findVoters } from '../quorum/find-voters.ts'
 import type { DirectoryPlaces, NodeIdentity } from '../quorum/node-identity.ts'
 import { isOwnAddress } from '../quorum/own-address.ts'
-import { type BoundListener, isWildcard } from './node-listeners.ts'
+import type { BoundListener } from './node-listeners.ts'
 
 /** Inside the directory of the metadata, which may have logs of partitions beside it. */
 export const METADATA_DIRECTORY = 'metadata'

@@ -1,6 +1,8 @@
 // weir console
+
 import { spawn } from 'node:child_process'
 import { type Address, Connection, parseAddresses } from '@weir/client'
+import { hostBeforePort, isWildcard } from '@weir/core'
 import { consoleCallApi } from '@weir/protocol'
 import { defineCommand } from '../command.ts'
 import { bootstrapText, commandEnv, timeoutMsOf } from '../connect.ts'
@@ -57,8 +59,7 @@ function urlOf({ host }: Address, { listen, scheme, code }: Place): string {
   if (listen === 'off') throw new CommandError('weir.http.listen of this node is off')
   const colon = listen.lastIndexOf(':')
   const listenHost = listen.slice(0, colon)
-  const isWildcard = ['', '0.0.0.0', '[::]', '::'].includes(listenHost)
-  const name = isWildcard ? (host.includes(':') ? `[${host}]` : host) : listenHost
+  const name = isWildcard(listenHost) ? hostBeforePort(host) : listenHost
   return `${scheme}://${name}:${listen.slice(colon + 1)}/${code === null ? '' : `?code=${code}`}`
 }
 

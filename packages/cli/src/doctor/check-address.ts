@@ -11,7 +11,7 @@ import {
   listTopics,
   parseAddresses,
 } from '@weir/client'
-import { type Env, errorMessage, NetError } from '@weir/core'
+import { type Env, errorMessage, isWildcard, NetError } from '@weir/core'
 import { isForbidden } from '../errors.ts'
 import { abortCommandOf, DEFAULT_MIN_AGE_MS, hangingTransactions } from '../hanging-transactions.ts'
 import { counted } from '../output/counted.ts'
@@ -171,8 +171,7 @@ async function checkAdvertised(
   const what = `broker ${broker.nodeId} advertises`
   const isKnown = bootstrap.some(({ host, port }) => host === broker.host && port === broker.port)
   if (isKnown) return
-  const isWildcard = broker.host === '0.0.0.0' || broker.host === '::'
-  if (isWildcard) {
+  if (isWildcard(broker.host)) {
     findings.push(
       bad(
         `${what} ${formatAddress(broker)}, which is no address to connect to`,

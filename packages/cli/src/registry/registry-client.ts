@@ -1,6 +1,6 @@
 // Requests to a schema registry: Weir's own, or any other that speaks Confluent's API.
 import { parseAddresses } from '@weir/client'
-import { errorMessage } from '@weir/core'
+import { errorMessage, hostBeforePort, isLoopback } from '@weir/core'
 import type { SchemaReference, SchemaType } from '@weir/schemas'
 import { bootstrapText, clientSetting, timeoutMsOf } from '../connect.ts'
 import { CommandError, UsageError } from '../errors.ts'
@@ -118,8 +118,6 @@ export class RegistryClient {
   }
 }
 
-const LOOPBACK = /^(127(\.\d+){3}|localhost|::1)$/
-
 /** Where encryption was asked for, a password goes to another machine only encrypted, unless an address says so. */
 function addressOf(io: CliIo, args: RegistryArguments, hasPassword: boolean): URL {
   const given =
@@ -129,8 +127,8 @@ function addressOf(io: CliIo, args: RegistryArguments, hasPassword: boolean): UR
   if (given === undefined) {
     const host = parseAddresses(bootstrapText(io, args))?.[0]?.host ?? '127.0.0.1'
     const isSecured = clientSetting(io, args, 'security.protocol')?.toUpperCase().endsWith('SSL')
-    const scheme = hasPassword && isSecured && !LOOPBACK.test(host) ? 'https' : 'http'
-    return new URL(`${scheme}://${host.includes(':') ? `[${host}]` : host}:${DEFAULT_PORT}`)
+    const scheme = hasPassword && isSecured && !isLoopback(host) ? 'https' : 'http'
+    return new URL(`${scheme}://${hostBeforePort(host)}:${DEFAULT_PORT}`)
   }
   const url = URL.canParse(given) ? new URL(given) : null
   if (url !== null && (url.protocol === 'http:' || url.protocol === 'https:')) return url

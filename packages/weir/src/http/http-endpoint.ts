@@ -3,7 +3,7 @@
 
 import type { NodeWatcher, WeirNode } from '@weir/broker'
 import { ListenerCertificates, NodePages } from '@weir/broker'
-import { type Env, errorMessage, type HttpListener } from '@weir/core'
+import { type Env, errorMessage, type HttpListener, hostBeforePort, isWildcard } from '@weir/core'
 import { NodeProcessProbe, serveHttp } from '@weir/core/node'
 import { type BrokerSettings, hasPasswords, httpListen } from '@weir/settings'
 import { ConsoleSource, consoleSites } from './console-site.ts'
@@ -131,8 +131,7 @@ export class HttpEndpoint implements NodeWatcher {
     const { current } = node.services.settings
     const isSecure = current.get('weir.http.security.protocol') === 'SSL'
     const { host, port } = this.#listener
-    const isWildcard = host === '' || host === '0.0.0.0' || host === '::'
-    const name = isWildcard ? 'localhost' : host.includes(':') ? `[${host}]` : host
+    const name = isWildcard(host) ? 'localhost' : hostBeforePort(host)
     const hasUsers = node.listeners.some(each => hasPasswords(current, each.name))
     const query = hasUsers ? '' : `?code=${this.#console.code}`
     return `${isSecure ? 'https' : 'http'}://${name}:${port}/${query}`

@@ -7,6 +7,7 @@ import {
   plainUsersOf,
   type WeirNode,
 } from '@weir/broker'
+import { isLoopback } from '@weir/core'
 import type { Allows, ClientPlace, Credentials, UserAccess } from '@weir/gateway'
 import { hasLogin, securityProtocolOf } from '@weir/settings'
 
@@ -16,8 +17,6 @@ type Mechanism = (typeof MECHANISMS)[number]
 
 /** Requests over HTTP have none. */
 const NO_API = -1
-
-const LOOPBACK = /^(?:::ffff:)?127\.|^::1$|^localhost$/
 
 export class ListenerAccess implements UserAccess {
   readonly #node: WeirNode
@@ -32,7 +31,7 @@ export class ListenerAccess implements UserAccess {
     const open = this.#node.listeners.find(
       ({ name, host }) =>
         securityProtocolOf(current, name) === 'PLAINTEXT' &&
-        (!LOOPBACK.test(host) || LOOPBACK.test(remoteAddress)),
+        (!isLoopback(host) || isLoopback(remoteAddress)),
     )
     if (open === undefined) return null
     return this.#node.clientOf({ listener: open.name, remoteAddress, login: null })

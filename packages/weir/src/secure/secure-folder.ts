@@ -9,6 +9,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from '
 import { hostname, networkInterfaces } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { CommandError } from '@weir/cli'
+import { hostBeforePort, isWildcard } from '@weir/core'
 import {
   certificateHosts,
   certificateTimes,
@@ -238,11 +239,7 @@ function ownNames(): string[] {
   return [hostname(), ...addresses.map(({ address }) => address).filter(each => !isLinkLocal(each))]
 }
 
-function isWildcard(host: string): boolean {
-  return host === '' || host === '0.0.0.0' || host === '::'
-}
-
 function reachableHost(host: string): string {
   if (isWildcard(host)) return hostname()
-  return host.includes(':') ? `[${host}]` : host
+  return hostBeforePort(host)
 }

@@ -1,6 +1,6 @@
 // Plans the nodes of `weir start --brokers N`. Node ids and ports count up from those of the first
 // node, each node has a directory below the first one's, and the first three are voters.
-import { OperatorError } from '@weir/core'
+import { hostBeforePort, isWildcard, OperatorError } from '@weir/core'
 import {
   type BrokerSettings,
   dataDirectories,
@@ -68,13 +68,13 @@ export function assignmentsOf(node: PlannedNode, all: readonly PlannedNode[]): s
 
 /** HOST:PORT, with brackets around an IPv6 address. */
 export function addressText({ host, port }: ListenerAddress): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
+  return `${hostBeforePort(host)}:${port}`
 }
 
 /** The host that programs on this machine can connect to. */
 export function reachableHost(host: string): string {
-  if (host === '' || host === '0.0.0.0') return '127.0.0.1'
-  return host === '::' ? '::1' : host
+  if (!isWildcard(host)) return host
+  return host.includes(':') ? '::1' : '127.0.0.1'
 }
 
 function countUp(listener: ListenerAddress, index: number): ListenerAddress {

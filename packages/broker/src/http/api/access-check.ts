@@ -4,7 +4,7 @@
 // that only our own pages can read, a JSON body, and our own origin. A name of the host that nobody gave
 // this node is refused, too: by such a name a foreign page could read from it (DNS rebinding).
 
-import type { HttpRequest } from '@weir/core'
+import { type HttpRequest, isLoopback } from '@weir/core'
 import { hasOpenListener } from '@weir/settings'
 import type { Services } from '../../handlers/services.ts'
 import { ANONYMOUS, type Principal } from '../../server/request-context.ts'
@@ -121,9 +121,4 @@ function cookieOf({ headers }: HttpRequest): string {
     if (name === COOKIE) return value
   }
   return ''
-}
-
-function isLoopback(address: string): boolean {
-  const plain = address.replace(/^::ffff:/, '')
-  return plain.startsWith('127.') || plain === '::1'
 }
