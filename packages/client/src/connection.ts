@@ -12,6 +12,7 @@ import {
   decodeResponseHeader,
   encodeRequestFrame,
   type Fields,
+  type FrameMemory,
   FrameSplitter,
   type Init,
   type Message,
@@ -26,6 +27,8 @@ export interface ConnectionOptions {
   readonly requestTimeoutMs: number
   /** The timeout of the first response, which lists the API versions. Default: requestTimeoutMs. */
   readonly handshakeTimeoutMs?: number
+  /** Memory for responses. With it, their bytes are only valid until `giveBack`. */
+  readonly memory?: FrameMemory
 }
 
 export interface RequestOptions {
@@ -48,7 +51,7 @@ export class Connection {
   readonly #env: Env
   readonly #socket: Socket
   readonly #options: ConnectionOptions
-  readonly #splitter = new FrameSplitter()
+  readonly #splitter: FrameSplitter
   readonly #inFlight: InFlight[] = []
   #versions: VersionTable = new Map()
   #nextCorrelationId = 0
@@ -58,6 +61,7 @@ export class Connection {
     this.#env = env
     this.#socket = socket
     this.#options = options
+    this.#splitter = new FrameSplitter({ memory: options.memory })
     this.address = address
     socket.start({
       onData: chunk => this.#onData(chunk),
@@ -212,6 +216,11 @@ export class Connection {
   ): Promise<void> {
     if (this.#failure !== null) throw this.#failure
     await new Promise<void>(resolve => this.#write(api, version, body, resolve))
+  }
+
+  /** The bytes of the responses so far are not used any more. */
+  giveBack(): void {
+    this.#splitter.giveBack()
   }
 
   close(): void {

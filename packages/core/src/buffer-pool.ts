@@ -5,7 +5,7 @@
 // Invariant: at most `keptBytes` are held while unused.
 
 const SMALLEST_SHIFT = 11
-const LARGEST_SHIFT = 23
+const LARGEST_SHIFT = 24
 
 export class BufferPool {
   /** One list for each size. */

@@ -46,7 +46,7 @@ function pass(
 ): boolean {
   const sent = how.sizes.map((size, index) => framed(size, index % 200))
   const stream = Buffer.concat(sent)
-  const buffer = new FrameBuffer(pool)
+  const buffer = new FrameBuffer({ pool, maxReusedBytes: KIB * KIB })
   const held: Buffer[] = []
   let intactCount = 0
   let checkedCount = 0
@@ -98,7 +98,7 @@ for (const [frameBytes, chunkBytes] of [
 t.test('a sender that stops within a frame holds little more than it has sent of it', async t => {
   for (const sentBytes of [5, 3 * KIB, 9 * KIB, 40 * KIB]) {
     const pool = new WatchedPool(64 * KIB * KIB)
-    const buffer = new FrameBuffer(pool)
+    const buffer = new FrameBuffer({ pool, maxReusedBytes: KIB * KIB })
     const begun = framed(1000 * KIB, 2).subarray(0, sentBytes + 1)
     buffer.push(Buffer.concat([framed(500 * KIB, 1), begun.subarray(0, -1)]))
     t.equal(takeNext(buffer)?.length, 500 * KIB)

@@ -11,8 +11,6 @@
 import type { BufferPool } from '@weir/core'
 import { FRAME_SIZE_BYTES } from './frames.ts'
 
-/** A frame that is longer than this is never in memory that is reused. */
-export const MAX_REUSED_BYTES = 1024 * 1024
 /** Smaller blocks are cheap to allocate. */
 const MIN_REUSED_BYTES = 2 * 1024
 /** The fractions of a frame that have to arrive before it gets memory for all of it. */
@@ -22,6 +20,12 @@ const NEW_FROM = 1 / 64
 const SPARSE = 1 / 16
 const NO_BLOCK = Buffer.alloc(0)
 
+export interface FrameMemory {
+  readonly pool: BufferPool
+  /** A frame that is longer than this is never in memory of the pool. */
+  readonly maxReusedBytes: number
+}
+
 interface LentBlock {
   readonly block: Buffer
   /** It is free when so many frames were given back. */
@@ -30,6 +34,7 @@ interface LentBlock {
 
 export class FrameBuffer {
   readonly #pool: BufferPool | null
+  readonly #maxReusedBytes: number
   #block: Buffer = NO_BLOCK
   #isReused = false
   #start = 0
@@ -40,8 +45,9 @@ export class FrameBuffer {
   readonly #lent: LentBlock[] = []
 
   /** Without a pool, frames belong to the caller. */
-  constructor(pool: BufferPool | null = null) {
-    this.#pool = pool
+  constructor(memory?: FrameMemory) {
+    this.#pool = memory?.pool ?? null
+    this.#maxReusedBytes = memory?.maxReusedBytes ?? 0
   }
 
   get length(): number {
@@ -82,6 +88,11 @@ export class FrameBuffer {
     if (length === 0 || (isLarge && length < this.#block.length * SPARSE)) this.#move(length)
   }
 
+  /** The number of frames that were taken and not given back. */
+  get lentCount(): number {
+    return this.#takenCount - this.#givenBackCount
+  }
+
   /** The oldest frame that was taken is not used any more. */
   giveBack(): void {
     this.#givenBackCount++
@@ -96,15 +107,15 @@ export class FrameBuffer {
     const wholeBytes = FRAME_SIZE_BYTES + (this.announcedBytes ?? 0)
     if (wholeBytes <= length) return Math.max(bytes, 2 * length)
     if (wholeBytes <= bytes) return bytes
-    const isLarge = wholeBytes > MAX_REUSED_BYTES
-    if (bytes < wholeBytes * (isLarge ? NEW_FROM : REUSED_FROM)) return Math.max(bytes, 2 * length)
+    const isNew = wholeBytes > this.#maxReusedBytes
+    if (bytes < wholeBytes * (isNew ? NEW_FROM : REUSED_FROM)) return Math.max(bytes, 2 * length)
     // Its last chunk may go on with the next frame, and moving 100 MB would take 100 ms.
-    return isLarge ? wholeBytes + (wholeBytes >>> 3) : wholeBytes
+    return isNew ? wholeBytes + (wholeBytes >>> 3) : wholeBytes
   }
 
   /** Continues in a block of at least this size. */
   #move(bytes: number): void {
-    const pool = bytes >= MIN_REUSED_BYTES && bytes <= MAX_REUSED_BYTES ? this.#pool : null
+    const pool = bytes >= MIN_REUSED_BYTES && bytes <= this.#maxReusedBytes ? this.#pool : null
     const block = bytes === 0 ? NO_BLOCK : (pool?.acquire(bytes) ?? Buffer.allocUnsafe(bytes))
     const { length } = this
     if (length > 0) this.#block.copy(block, 0, this.#start, this.#end)
@@ -116,7 +127,7 @@ export class FrameBuffer {
   }
 
   #retire(): void {
-    const isInUse = this.#start > 0 && this.#givenBackCount < this.#takenCount
+    const isInUse = this.#start > 0 && this.lentCount > 0
     if (isInUse) this.#lent.push({ block: this.#block, untilCount: this.#takenCount })
     else this.#pool?.release(this.#block)
   }

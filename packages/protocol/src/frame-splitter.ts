@@ -1,6 +1,6 @@
-// Splits the bytes of a connection into whole frames, without their size. The frames belong to the caller.
+// Splits the bytes of a connection into whole frames, without their size.
 
-import { FrameBuffer } from './frame-buffer.ts'
+import { FrameBuffer, type FrameMemory } from './frame-buffer.ts'
 
 /** No Kafka broker sends a larger response. */
 const MAX_RESPONSE_BYTES = 512 * 1024 * 1024
@@ -8,11 +8,20 @@ const MAX_RESPONSE_BYTES = 512 * 1024 * 1024
 const MIN_FRAME_BYTES = 4
 
 export class FrameSplitter {
-  readonly #buffer = new FrameBuffer()
+  readonly #buffer: FrameBuffer
   readonly #maxFrameBytes: number
 
-  constructor(maxFrameBytes = MAX_RESPONSE_BYTES) {
-    this.#maxFrameBytes = maxFrameBytes
+  /** With `memory` frames are valid until `giveBack`; without, they belong to the caller. */
+  constructor(
+    options: { readonly maxFrameBytes?: number; readonly memory?: FrameMemory | undefined } = {},
+  ) {
+    this.#buffer = new FrameBuffer(options.memory)
+    this.#maxFrameBytes = options.maxFrameBytes ?? MAX_RESPONSE_BYTES
+  }
+
+  /** None of the frames so far is used any more. */
+  giveBack(): void {
+    while (this.#buffer.lentCount > 0) this.#buffer.giveBack()
   }
 
   /** Calls `onFrame` for every frame that is complete now. False if a size is invalid. */

@@ -23,7 +23,7 @@ export {
   isErrorName,
   KafkaError,
 } from './error-codes.ts'
-export { FrameBuffer, MAX_REUSED_BYTES } from './frame-buffer.ts'
+export { FrameBuffer, type FrameMemory } from './frame-buffer.ts'
 export { FrameSplitter } from './frame-splitter.ts'
 export {
   type DecodedRequestHeader,

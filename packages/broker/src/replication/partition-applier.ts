@@ -59,6 +59,7 @@ export class PartitionApplier {
     this.#troubleLog = new LogThrottle(env.clock, env.log)
   }
 
+  /** The records of the answer are only valid during the call. */
   apply(source: FetchSource, followed: FollowedPartition, answer: PartitionAnswer): Applied {
     const error = errorName(answer.errorCode)
     if (error === 'OFFSET_OUT_OF_RANGE') return this.#beginAnew(source, followed)
@@ -277,9 +278,10 @@ export class PartitionApplier {
         'the leader sent records that are already in the log',
       )
     }
+    const kept = Buffer.from(records)
     return this.#during(source, followed, async () => {
-      await partition.restartAt(batchBaseOffset(records, 0))
-      const outcome = partition.appendAsFollower(Buffer.from(records), leaderEpoch)
+      await partition.restartAt(batchBaseOffset(kept, 0))
+      const outcome = partition.appendAsFollower(kept, leaderEpoch)
       if (outcome.kind === 'failed') {
         this.#onRefused(followed, outcome.error, outcome.message)
         return
@@ -323,11 +325,9 @@ function wholeBatches(records: Buffer): Buffer {
   return at === records.length ? records : records.subarray(0, at)
 }
 
-/** Returns the bytes, or a copy if the log would keep a slice of a much larger response. */
+/** Returns the bytes, or a copy if the log would keep a slice of the response. */
 function keepable(records: Buffer): Buffer {
-  if (records.length < HUGE_BATCH_BYTES || records.length === records.buffer.byteLength) {
-    return records
-  }
+  if (records.length < HUGE_BATCH_BYTES) return records
   for (let at = 0; at < records.length; at += batchSizeInBytes(records, at)) {
     if (batchSizeInBytes(records, at) >= HUGE_BATCH_BYTES) return Buffer.from(records)
   }

@@ -7,7 +7,7 @@
 // response is in memory.
 
 import { Connection } from '@weir/client'
-import { type Env, errorMessage, type Timer } from '@weir/core'
+import { BufferPool, type Env, errorMessage, type Timer } from '@weir/core'
 import { apiVersionsApi, errorName, type FetchResponse, fetchApi } from '@weir/protocol'
 import { type FollowedPartition, firstDamage } from './followed-partition.ts'
 import { FollowerSession } from './follower-session.ts'
@@ -32,6 +32,10 @@ const CONNECT_TIMEOUT_MS = 1_000
 const HANDSHAKE_TIMEOUT_MS = 3_000
 /** The interval of checks until this broker has an epoch. */
 const REGISTRATION_MS = 20
+/** Enough for the default of replica.fetch.response.max.bytes. */
+const MAX_REUSED_BYTES = 16 * 1024 * 1024
+/** Memory that no response has needed for this long is freed. */
+const TRIM_MS = 5_000
 
 export interface FetcherOptions {
   readonly nodeId: number
@@ -49,6 +53,9 @@ export class ReplicaFetcher implements FetchSource {
   readonly #byTopicId = new Map<string, Map<number, FollowedPartition>>()
   /** Partitions that the next request has to name or check. */
   readonly #pending = new Set<FollowedPartition>()
+  /** With new memory for each response, the garbage collector would take a third of a follower's time. */
+  readonly #pool = new BufferPool(MAX_REUSED_BYTES * 1.5)
+  #trimmedMs = 0
   #count = 0
   #connection: Connection | null = null
   #isRunning = false
@@ -174,6 +181,7 @@ export class ReplicaFetcher implements FetchSource {
       else await this.#rest(this.#nextDueMs())
     }
     this.#disconnect()
+    this.#pool.shrink(0)
     this.#isRunning = false
     // New partitions may have arrived while the last one was removed.
     if (this.#count > 0) this.#start()
@@ -192,6 +200,7 @@ export class ReplicaFetcher implements FetchSource {
         connectTimeoutMs: CONNECT_TIMEOUT_MS,
         handshakeTimeoutMs: HANDSHAKE_TIMEOUT_MS,
         requestTimeoutMs: links.settings.get('replica.socket.timeout.ms'),
+        memory: { pool: this.#pool, maxReusedBytes: MAX_REUSED_BYTES },
       })
       if (this.#isClosed || this.#count === 0) connection.close()
       else this.#connection = connection
@@ -240,7 +249,17 @@ export class ReplicaFetcher implements FetchSource {
     this.#session.onAnswer(response.sessionId)
     if (this.#session.isNew) this.#resetSession()
     this.#apply(response)
+    this.#giveBack(connection)
     if (this.#writingCount > 0 && !this.#isClosed) await this.#allWritten()
+  }
+
+  /** The logs have copied the records of the response. */
+  #giveBack(connection: Connection): void {
+    connection.giveBack()
+    const nowMs = this.#env.clock.monotonicMs()
+    if (nowMs - this.#trimmedMs < TRIM_MS) return
+    this.#trimmedMs = nowMs
+    this.#pool.trim()
   }
 
   #apply(response: FetchResponse): void {

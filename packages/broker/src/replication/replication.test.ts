@@ -73,3 +73,14 @@ t.test('a follower retries a failed connection within seconds', async t => {
   await cluster.run(3000)
   t.equal(follower.partition('a').log.logEndOffset, 1)
 })
+
+t.test('what a follower keeps in memory is not overwritten by later responses', async t => {
+  const cluster = await ReplicaCluster.start({ brokers: 2, minInsyncReplicas: 2 })
+  await cluster.createTopic('a', TOPIC_ID, [[1, 2]])
+  for (const [index, bytes] of [30_000, 30_000, 4_500_000, 4_500_000, 30_000].entries()) {
+    const produced = cluster.node(1).produce('a', [String(index).repeat(bytes)])
+    await cluster.sim.run(() => produced.error !== undefined)
+    t.equal(produced.error, null)
+  }
+  t.ok((await cluster.node(2).batches('a')) === (await cluster.node(1).batches('a')))
+})

@@ -5,10 +5,10 @@
 // their frame after that, because the log copies their records. All others get a copy.
 
 import { assert, type Socket } from '@weir/core'
-import { FRAME_SIZE_BYTES, MAX_REUSED_BYTES, produceApi } from '@weir/protocol'
+import { FRAME_SIZE_BYTES, produceApi } from '@weir/protocol'
 import type { MemoryUser, RequestMemory } from '../limits/request-memory.ts'
 import type { RequestTurns, TurnUser } from '../limits/request-turns.ts'
-import type { FrameAssembler } from './frame-assembler.ts'
+import { type FrameAssembler, MAX_REUSED_BYTES } from './frame-assembler.ts'
 import type { FrameStream } from './frame-stream.ts'
 import type { PendingRequest } from './pending-request.ts'
 

@@ -14,6 +14,8 @@ import type { FrameStream } from './frame-stream.ts'
 /** API key and version, which decide whether a frame is streamed. */
 const START_BYTES = 4
 const STREAMED_FRAME_BYTES = 256 * 1024
+/** A longer frame has memory of its own. */
+export const MAX_REUSED_BYTES = 1024 * 1024
 
 /** The bytes are invalid, and the connection cannot be read any further. */
 export class FrameError extends Error {
@@ -53,7 +55,7 @@ export class FrameAssembler {
 
   constructor(options: AssemblerOptions) {
     this.#options = options
-    this.#buffer = new FrameBuffer(options.pool)
+    this.#buffer = new FrameBuffer({ pool: options.pool, maxReusedBytes: MAX_REUSED_BYTES })
   }
 
   /** Bytes that were pushed and are neither taken as frames nor dropped. */

@@ -26,7 +26,7 @@ interface Waiting {
 
 export class WireClient {
   readonly #socket: Socket
-  readonly #splitter = new FrameSplitter(MAX_FRAME_BYTES)
+  readonly #splitter = new FrameSplitter({ maxFrameBytes: MAX_FRAME_BYTES })
   readonly #waiting: Waiting[] = []
   /** Frames that nobody asked for with `request`. */
   readonly frames: Buffer[] = []

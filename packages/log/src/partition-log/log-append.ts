@@ -34,7 +34,7 @@ import type { LogState } from './log-state.ts'
 import { encodeProducers, loadProducersSync } from './producer-files.ts'
 import { TailMemory } from './tail-memory.ts'
 
-/** Appends the whole batches in `records`. The log owns the buffer from now on. */
+/** Appends the whole batches in `records`. The log writes into the buffer, and keeps slices of it only for huge batches. */
 export function append(state: LogState, records: Buffer, options: AppendOptions): AppendOutcome {
   if (state.refusal !== null) return refusedBy(state)
   const malformed = checkHeaders(records)

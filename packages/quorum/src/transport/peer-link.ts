@@ -238,7 +238,7 @@ export class PeerLink {
       socket.destroy()
     })
     this.#state = { kind: 'greeting', socket, timer }
-    const frames = new FrameSplitter(MAX_FRAME_BYTES)
+    const frames = new FrameSplitter({ maxFrameBytes: MAX_FRAME_BYTES })
     this.#unansweredMs = []
     socket.start({
       onData: chunk => {

@@ -34,7 +34,7 @@ export class QuorumServer {
   #serve(socket: Socket): void {
     this.#sockets.add(socket)
     const endpoint = this.#transport().accept()
-    const frames = new FrameSplitter(MAX_FRAME_BYTES)
+    const frames = new FrameSplitter({ maxFrameBytes: MAX_FRAME_BYTES })
     // One request per connection at a time, as on the controller listener.
     let last: Promise<void> = Promise.resolve()
     socket.start({
