@@ -220,6 +220,10 @@ function tooLarge(sizeInBytes: number, options: RecordValidationOptions): Valida
   return invalid('MESSAGE_TOO_LARGE', `batch of ${sizeInBytes} bytes, the limit is ${limit}`)
 }
 
+const SCRATCH_BYTES = 1024 * 1024
+/** For the records of a compressed batch while they are checked. No outcome refers to it. */
+let scratch: Buffer | undefined
+
 function checkRecords(
   batch: Buffer,
   codec: Codec,
@@ -239,7 +243,8 @@ function checkRecords(
   if (codec !== 'none') {
     if (batch.length > options.inlineInputBytes) return { kind: 'deferred' }
     const limit = Math.min(options.inlineOutputBytes, options.maxOutputBytes)
-    payload = decompress(codec, batch.subarray(RECORD_BATCH_HEADER_BYTES), limit)
+    scratch ??= Buffer.allocUnsafeSlow(SCRATCH_BYTES)
+    payload = decompress(codec, batch.subarray(RECORD_BATCH_HEADER_BYTES), limit, scratch)
     start = 0
   } else if (target !== 'none' && batch.length > options.inlineInputBytes) {
     return { kind: 'deferred' }

@@ -7,7 +7,7 @@ import fc from 'fast-check'
 import t from 'tap'
 import { OutputLimitError, RecordsError } from '../records-error.ts'
 import { type Codec, compress, decompress } from './compression.ts'
-import { compressLz4, decompressLz4 } from './lz4.ts'
+import { compressLz4 } from './lz4.ts'
 import { xxhash32 } from './xxhash32.ts'
 import { zstdOutputBound } from './zstd-frame.ts'
 
@@ -32,6 +32,24 @@ t.test(
         t.ok(decompress(codec, packed, bytes).equals(plain), `${codec} ${bytes}`)
         if (bytes < 2) continue
         t.throws(() => decompress(codec, packed, bytes - 1), OutputLimitError, `${codec} ${bytes}`)
+      }
+    }
+  },
+)
+
+t.test(
+  'memory of the caller changes no result, whether all of it fits there or a part',
+  async t => {
+    const plain = sample(200_000)
+    for (const codec of codecs) {
+      const packed = compress(codec, null, plain)
+      for (const bytes of [0, 70_000, 199_999, 200_000, 500_000]) {
+        const scratch = Buffer.alloc(bytes, 0xdb)
+        const result = decompress(codec, packed, plain.length, scratch)
+        t.ok(result.equals(plain), `${codec} ${bytes}`)
+        // zlib has memory of its own.
+        if (codec !== 'snappy' && codec !== 'lz4') continue
+        t.equal(result.buffer === scratch.buffer, bytes >= plain.length)
       }
     }
   },
@@ -88,12 +106,12 @@ t.test('lz4: linked blocks, dictionaries and wrong checksums are refused', async
     copy[6] = (xxhash32(copy, 4, 6) >>> 8) & 0xff
     return copy
   }
-  t.throws(() => decompressLz4(patched(0x40), 100), /linked/)
-  t.throws(() => decompressLz4(patched(0x61), 100), /dictionar/)
-  t.throws(() => decompressLz4(patched(0xa0), 100), /version/)
+  t.throws(() => decompress('lz4', patched(0x40), 100), /linked/)
+  t.throws(() => decompress('lz4', patched(0x61), 100), /dictionar/)
+  t.throws(() => decompress('lz4', patched(0xa0), 100), /version/)
   const wrongHeader = Buffer.from(frame)
   wrongHeader[6] = wrongHeader[6]! ^ 1
-  t.throws(() => decompressLz4(wrongHeader, 100), /header checksum/)
+  t.throws(() => decompress('lz4', wrongHeader, 100), /header checksum/)
 })
 
 t.test('lz4: checksums of blocks and content are verified', async t => {
@@ -107,8 +125,8 @@ t.test('lz4: checksums of blocks and content are verified', async t => {
     hash.writeUInt32LE((xxhash32(plain) ^ change) >>> 0)
     return Buffer.concat([header, size, plain, hash, Buffer.alloc(4), hash])
   }
-  t.ok(decompressLz4(build(0), 100).equals(plain))
-  t.throws(() => decompressLz4(build(1), 100), /checksum differs/)
+  t.ok(decompress('lz4', build(0), 100).equals(plain))
+  t.throws(() => decompress('lz4', build(1), 100), /checksum differs/)
 })
 
 t.test('xxhash32 has its published values', async t => {

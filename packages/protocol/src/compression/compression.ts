@@ -5,6 +5,7 @@
 import { RecordsError } from '../records-error.ts'
 import { compressGzip, decompressGzip } from './gzip.ts'
 import { compressLz4, decompressLz4 } from './lz4.ts'
+import { Output } from './output.ts'
 import { compressSnappy, decompressSnappy } from './snappy.ts'
 import { compressZstd, decompressZstd } from './zstd.ts'
 
@@ -39,20 +40,26 @@ export function compress(codec: Codec, level: number | null, data: Buffer): Buff
 
 /**
  * Decompresses data. Throws RecordsError if it is damaged, and OutputLimitError if the result has
- * more than `maxOutputBytes`. The result may be a slice of `data`.
+ * more than `maxOutputBytes`. The result may be a slice of `data`, or of `scratch`, which spares new
+ * memory if it fits.
  */
-export function decompress(codec: Codec, data: Buffer, maxOutputBytes: number): Buffer {
+export function decompress(
+  codec: Codec,
+  data: Buffer,
+  maxOutputBytes: number,
+  scratch?: Buffer,
+): Buffer {
   switch (codec) {
     case 'none':
       return data
     case 'gzip':
       return decompressGzip(data, maxOutputBytes)
     case 'snappy':
-      return decompressSnappy(data, maxOutputBytes)
+      return decompressSnappy(data, maxOutputBytes, new Output(scratch))
     case 'lz4':
-      return decompressLz4(data, maxOutputBytes)
+      return decompressLz4(data, maxOutputBytes, new Output(scratch))
     case 'zstd':
-      return decompressZstd(data, maxOutputBytes)
+      return decompressZstd(data, maxOutputBytes, new Output(scratch))
   }
 }
 

@@ -6,6 +6,7 @@
 import { createRequire } from 'node:module'
 import { OutputLimitError, RecordsError } from '../records-error.ts'
 import { decodeLz4Block } from './lz4-block.ts'
+import type { Output } from './output.ts'
 import { xxhash32 } from './xxhash32.ts'
 
 const FRAME_MAGIC = 0x184d2204
@@ -24,6 +25,8 @@ interface Lz4Napi {
   uncompressSync(data: Buffer): Buffer
 }
 
+/** The library wants a length in front of each block. */
+const blockInput = Buffer.allocUnsafeSlow(4 + BLOCK_BYTES)
 let library: Lz4Napi | null | undefined
 
 function loadLibrary(): Lz4Napi | null {
@@ -68,13 +71,11 @@ interface FrameHeader {
   readonly endsAt: number
 }
 
-export function decompressLz4(data: Buffer, maxOutputBytes: number): Buffer {
+export function decompressLz4(data: Buffer, maxOutputBytes: number, output: Output): Buffer {
   const header = readHeader(data)
   if (header.contentBytes !== null && header.contentBytes > maxOutputBytes) {
     throw new OutputLimitError(maxOutputBytes)
   }
-  const outputs: Buffer[] = []
-  let total = 0
   let at = header.endsAt
   for (;;) {
     if (data.length - at < 4) throw damaged('the end mark is missing')
@@ -86,10 +87,10 @@ export function decompressLz4(data: Buffer, maxOutputBytes: number): Buffer {
       throw damaged(`a block of ${size} bytes`)
     }
     const isStored = word >= STORED_BIT
-    const room = maxOutputBytes - total
+    const room = maxOutputBytes - output.length
     const limit = Math.min(header.blockMaxBytes, room)
     if (isStored && size > room) throw new OutputLimitError(maxOutputBytes)
-    const output = isStored
+    const block = isStored
       ? data.subarray(at, at + size)
       : decodeBlock(data, at, size, {
           limit,
@@ -98,13 +99,11 @@ export function decompressLz4(data: Buffer, maxOutputBytes: number): Buffer {
         })
     at += size
     if (header.hasBlockChecksum) at = checkHash(data, at, xxhash32(data, at - size, at))
-    outputs.push(output)
-    total += output.length
+    output.add(block)
   }
-  const joined =
-    outputs.length === 1 && outputs[0] !== undefined ? outputs[0] : Buffer.concat(outputs)
-  if (header.contentBytes !== null && header.contentBytes !== total) {
-    throw damaged(`${total} of ${header.contentBytes} bytes`)
+  const joined = output.join()
+  if (header.contentBytes !== null && header.contentBytes !== joined.length) {
+    throw damaged(`${joined.length} of ${header.contentBytes} bytes`)
   }
   if (header.hasContentChecksum) checkHash(data, at, xxhash32(joined))
   return joined
@@ -158,7 +157,8 @@ function decodeBlock(data: Buffer, at: number, size: number, limits: BlockLimits
     const output = decodeLz4Block(data, at, at + size, room)
     if (output !== null) return output
   } else {
-    const input = Buffer.allocUnsafe(4 + size)
+    const input =
+      size > BLOCK_BYTES ? Buffer.allocUnsafe(4 + size) : blockInput.subarray(0, 4 + size)
     input.writeUInt32LE(room, 0)
     data.copy(input, 4, at, at + size)
     try {

@@ -4,6 +4,7 @@
 
 import { createRequire } from 'node:module'
 import { OutputLimitError, RecordsError } from '../records-error.ts'
+import type { Output } from './output.ts'
 
 /** 0x82 "SNAPPY" 0, followed by version and oldest compatible version as int32. */
 const XERIAL_MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0])
@@ -33,15 +34,13 @@ export function compressSnappy(data: Buffer): Buffer {
   return Buffer.concat(chunks)
 }
 
-export function decompressSnappy(data: Buffer, maxOutputBytes: number): Buffer {
+export function decompressSnappy(data: Buffer, maxOutputBytes: number, output: Output): Buffer {
   const isFramed = data.length >= 8 && data.compare(XERIAL_MAGIC, 0, 8, 0, 8) === 0
   if (!isFramed) {
-    const output = allocate(data, 0, data.length, maxOutputBytes)
-    decodeBlock(data, 0, data.length, output)
-    return output
+    const bytes = checkedLength(data, 0, data.length, maxOutputBytes)
+    decodeBlock(data, 0, data.length, output.reserve(bytes))
+    return output.join()
   }
-  const outputs: Buffer[] = []
-  let total = 0
   let at = XERIAL_HEADER_BYTES
   if (data.length < at) throw damaged('the header is cut off')
   while (at < data.length) {
@@ -49,13 +48,11 @@ export function decompressSnappy(data: Buffer, maxOutputBytes: number): Buffer {
     const size = data.readInt32BE(at)
     at += 4
     if (size <= 0 || size > data.length - at) throw damaged(`a block of ${size} bytes`)
-    const output = allocate(data, at, at + size, maxOutputBytes - total)
-    decodeBlock(data, at, at + size, output)
-    outputs.push(output)
-    total += output.length
+    const bytes = checkedLength(data, at, at + size, maxOutputBytes - output.length)
+    decodeBlock(data, at, at + size, output.reserve(bytes))
     at += size
   }
-  return outputs.length === 1 && outputs[0] !== undefined ? outputs[0] : Buffer.concat(outputs)
+  return output.join()
 }
 
 function damaged(what: string): RecordsError {
@@ -65,11 +62,11 @@ function damaged(what: string): RecordsError {
 /** The best ratio of the format: a copy of 64 bytes takes 3, rounded up. */
 const MAX_RATIO = 32
 
-function allocate(data: Buffer, start: number, end: number, maxOutputBytes: number): Buffer {
+function checkedLength(data: Buffer, start: number, end: number, maxOutputBytes: number): number {
   const length = uncompressedLength(data, start, end)
   if (length > maxOutputBytes) throw new OutputLimitError(maxOutputBytes)
   if (length > (end - start) * MAX_RATIO) throw damaged(`${length} bytes announced`)
-  return Buffer.allocUnsafe(length)
+  return length
 }
 
 function uncompressedLength(data: Buffer, start: number, end: number): number {

@@ -8,6 +8,7 @@ import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import * as zlib from 'node:zlib'
 import { OutputLimitError, RecordsError } from '../records-error.ts'
+import { Output } from './output.ts'
 import { zstdOutputBound } from './zstd-frame.ts'
 
 interface NativeZstd {
@@ -32,13 +33,13 @@ export function compressZstd(data: Buffer, level: number | null): Buffer {
   return compressWithWasm(data, bounded)
 }
 
-export function decompressZstd(data: Buffer, maxOutputBytes: number): Buffer {
+export function decompressZstd(data: Buffer, maxOutputBytes: number, output: Output): Buffer {
   const bound = zstdOutputBound(data)
   if (bound.isExact && bound.bytes > maxOutputBytes) throw new OutputLimitError(maxOutputBytes)
   const limit = Math.min(bound.bytes, maxOutputBytes)
   try {
     return native === null
-      ? decompressWithWasm(data, limit)
+      ? decompressWithWasm(data, limit, output)
       : native.zstdDecompressSync(data, { maxOutputLength: Math.max(1, limit) })
   } catch (error) {
     const code = (error as { code?: unknown }).code
@@ -116,16 +117,18 @@ function growMemory(exports: WasmExports, bytes: number): number {
 
 function compressWithWasm(data: Buffer, level: number): Buffer {
   const capacity = wasm().i(data.length)
-  return callWasm(data, capacity, (z, to, from) => z.m(to, capacity, from, data.length, level))
+  return callWasm(data, capacity, new Output(), (z, to, from) =>
+    z.m(to, capacity, from, data.length, level),
+  )
 }
 
-function decompressWithWasm(data: Buffer, capacity: number): Buffer {
-  return callWasm(data, capacity, (z, to, from) => z.r(to, capacity, from, data.length))
+function decompressWithWasm(data: Buffer, capacity: number, output: Output): Buffer {
+  return callWasm(data, capacity, output, (z, to, from) => z.r(to, capacity, from, data.length))
 }
 
 type WasmCall = (exports: WasmExports, to: number, from: number) => number
 
-function callWasm(data: Buffer, capacity: number, call: WasmCall): Buffer {
+function callWasm(data: Buffer, capacity: number, output: Output, call: WasmCall): Buffer {
   const exports = wasm()
   let from = 0
   let to = 0
@@ -139,7 +142,8 @@ function callWasm(data: Buffer, capacity: number, call: WasmCall): Buffer {
       const code = (result | 0) === TOO_SMALL_CODE ? TOO_SMALL : `ZSTD_error_${-(result | 0)}`
       throw Object.assign(new Error(`zstd failed with ${code}`), { code })
     }
-    return Buffer.from(new Uint8Array(exports.f.buffer, to, result >>> 0))
+    output.reserve(result >>> 0).set(new Uint8Array(exports.f.buffer, to, result >>> 0))
+    return output.join()
   } finally {
     if (to !== 0) exports.t(to)
     if (from !== 0) exports.t(from)
