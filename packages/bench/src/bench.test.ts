@@ -194,6 +194,19 @@ t.test('every kind of scenario runs, measures, and leaves no topic behind', asyn
   t.equal(page.match(/<section>/g)?.length, 4)
 })
 
+t.test('bulk writes end within the page cache, after whole runs as their warm-up', async t => {
+  const { sim, broker, env } = await world()
+  let waitCount = 0
+  const pageCache = { bytes: 1_000_000, untilClean: async () => void waitCount++ }
+  const scenario = { ...scenarioByName('produce-16k')!, connections: 1, inFlight: 1 }
+  const options = { ...OPTIONS, seconds: 60, scenarios: [scenario], pageCache }
+  const { results } = await sim.complete(runBench(env, options))
+  t.ok((results[0]?.median.seconds ?? 60) < 1)
+  t.ok(waitCount >= 2)
+  t.equal(broker.batches.size, 2 * waitCount, 'each run has two partitions of its own')
+  t.equal(broker.topics.size, 0)
+})
+
 t.test(
   'a connection takes the partitions of its leader in turn, and each is compressed',
   async t => {

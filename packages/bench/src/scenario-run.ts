@@ -22,6 +22,8 @@ const IDLE_SECONDS = 5
 const BULK_REQUEST_BYTES = 10_000
 /** The part of a limited run's bytes that its warm-up may take. */
 const WARMUP_SHARE = 0.1
+/** Some partitions are empty before others. */
+const BACKLOG_SHARE = 0.8
 
 export interface BenchTarget {
   readonly name: string
@@ -45,8 +47,8 @@ export interface RunOptions {
 }
 
 /**
- * Bulk writes end before the page cache is full, so their warm-up consists of whole runs. These also leave
- * each broker memory that was just in use: in a virtual machine, other memory costs five times as much.
+ * Where a run may end early, the warm-up consists of whole runs. These also leave each broker memory that
+ * was just in use: in a virtual machine, other memory costs five times as much.
  */
 export async function runScenario(
   env: Env,
@@ -54,18 +56,23 @@ export async function runScenario(
   target: BenchTarget,
   scenario: Scenario,
 ): Promise<ScenarioResult> {
-  const { pageCache } = options
-  const { kind, recordCount, recordBytes } = scenario
-  const isBulk = kind === 'produce' && recordCount * recordBytes >= BULK_REQUEST_BYTES
-  const bytes = isBulk ? pageCache?.bytes : undefined
-  const maxBytes = (bytes ?? Number.POSITIVE_INFINITY) / options.replicationFactor
-  let warmupSeconds = bytes === undefined ? 0 : options.warmupSeconds
+  const maxBytes = maxBytesOf(scenario, options)
+  let warmupSeconds = Number.isFinite(maxBytes) ? options.warmupSeconds : 0
   for (;;) {
-    await pageCache?.untilClean()
+    await options.pageCache?.untilClean()
     const result = await new ScenarioRun(env, { ...options, maxBytes }, target, scenario).run()
     if (warmupSeconds <= 0) return result
     warmupSeconds -= result.seconds
   }
+}
+
+/** Bulk writes end before the page cache is full, and a share group before its backlog is empty. */
+function maxBytesOf(scenario: Scenario, options: RunOptions): number {
+  const { kind, recordCount, recordBytes, loadedBytes } = scenario
+  if (kind === 'share') return loadedBytes * partitionsOf(scenario, options) * BACKLOG_SHARE
+  const isBulk = kind === 'produce' && recordCount * recordBytes >= BULK_REQUEST_BYTES
+  if (!isBulk || options.pageCache === undefined) return Number.POSITIVE_INFINITY
+  return options.pageCache.bytes / options.replicationFactor
 }
 
 interface LimitedRun extends RunOptions {

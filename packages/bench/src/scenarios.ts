@@ -288,8 +288,8 @@ export const SCENARIOS: readonly Scenario[] = [
     kind: 'share' as const,
     connections,
     inFlight: 1,
-    // Each is read once: enough for five seconds of a fast broker.
-    loadedBytes: 400_000_000,
+    // Each is read once.
+    loadedBytes: 250_000_000,
   })),
   {
     ...PRODUCE,
