@@ -4,6 +4,7 @@
 // bounded, and each site bounds the requests that it serves at one time.
 
 import type http from 'node:http'
+import type net from 'node:net'
 import type { Logger, ServerTls } from '../env.ts'
 import { errorMessage, NetError } from '../errors.ts'
 import {
@@ -14,7 +15,7 @@ import {
   textResponse,
 } from '../http.ts'
 import { incomingRequest } from './node-http-request.ts'
-import { httpsOptions } from './tls-sockets.ts'
+import { acceptTlsStream, contextOf } from './tls-sockets.ts'
 
 const MAX_CONNECTIONS = 256
 const MAX_HEADER_BYTES = 16 * 1024
@@ -76,25 +77,30 @@ async function createServer(
     keepAliveTimeout: KEEP_ALIVE_MS,
     connectionsCheckingInterval: CHECK_INTERVAL_MS,
   }
-  if (tls === undefined) {
-    const { createServer: create } = await import('node:http')
-    return create(limits, onRequest)
-  }
-  const { createServer: create } = await import('node:https')
-  let current = tls()
-  const server = create({ ...limits, ...httpsOptions(current) }, onRequest)
-  // Before Node's own listener, which begins the handshake.
-  server.prependListener('connection', () => {
-    const newest = tls()
-    if (newest === current) return
-    current = newest
-    server.setSecureContext(httpsOptions(newest))
+  const { createServer: create } = await import('node:http')
+  const server = create(limits, onRequest)
+  if (tls === undefined) return server
+  // A key that does not fit its certificate is told at the start, not to the first client.
+  contextOf(tls())
+  // Not node:https, whose handshakes do not take turns.
+  const readers = server.listeners('connection')
+  server.removeAllListeners('connection')
+  server.on('connection', accepted => {
+    acceptTlsStream(accepted, tls(), socket => {
+      for (const read of readers) read.call(server, socket)
+    })
   })
   return server
 }
 
 function listen(server: http.Server, options: HttpOptions, log: Logger): Promise<HttpListener> {
   const { host, port } = options
+  // The server itself knows a connection only after its handshake.
+  const connections = new Set<net.Socket>()
+  server.on('connection', socket => {
+    connections.add(socket)
+    socket.once('close', () => connections.delete(socket))
+  })
   return new Promise((resolve, reject) => {
     const onError = (error: NodeJS.ErrnoException) => {
       const where = `cannot listen on ${host}:${port} (${error.code ?? error.message})`
@@ -111,7 +117,7 @@ function listen(server: http.Server, options: HttpOptions, log: Logger): Promise
         close: () =>
           new Promise(done => {
             server.close(() => done())
-            server.closeAllConnections()
+            for (const socket of connections) socket.destroy()
           }),
       })
     })

@@ -2,13 +2,21 @@
 // buffer (see shared-reads.ts: 1.3 instead of 2.1 CPU s/GB), and a client whose certificate is refused
 // is told so by an alert, so that it gives up instead of trying for ever.
 
+import { constants } from 'node:crypto'
 import net from 'node:net'
 import tls from 'node:tls'
 import type { ClientTls, ServerTls, TlsOptions } from '../env.ts'
 import { NetError } from '../errors.ts'
+import { takeTurns } from './handshake-turns.ts'
 import { clearTimeout, setTimeout } from './real-timers.ts'
 import { CAN_SHARE_READS, type SharedReads } from './shared-reads.ts'
-import { REFUSAL_LINGER_MS, refuseCertificate, type TlsHandle } from './tls-refusal.ts'
+import { serverGroups } from './tls-groups.ts'
+import {
+  REFUSAL_LINGER_MS,
+  REFUSED_EVENT,
+  refuseCertificate,
+  type TlsHandle,
+} from './tls-refusal.ts'
 
 /** A client that connects and does not finish the handshake is cut off. */
 const HANDSHAKE_TIMEOUT_MS = 10_000
@@ -95,12 +103,7 @@ export function acceptTls(
   options: ServerTls,
   reads: SharedReads,
 ): { readonly socket: tls.TLSSocket; readonly reads: SharedReads | null } {
-  const common: tls.TLSSocketOptions = {
-    isServer: true,
-    secureContext: contextOf(options),
-    requestCert: options.clientAuth !== 'none',
-    rejectUnauthorized: options.clientAuth === 'required',
-  }
+  const common = serverOptions(options)
   const raw = accepted as unknown as { _handle: object | null }
   const handle = raw._handle
   const canAdopt = CAN_SHARE_READS && handle !== null && typeof inside._wrapHandle === 'function'
@@ -115,10 +118,42 @@ export function acceptTls(
   return { socket, reads: canAdopt ? reads : null }
 }
 
+/** The same for a reader of streams. `onSecure` is called if the handshake succeeds. */
+export function acceptTlsStream(
+  accepted: net.Socket,
+  options: ServerTls,
+  onSecure: (socket: tls.TLSSocket) => void,
+): void {
+  const socket = new tls.TLSSocket(accepted, serverOptions(options))
+  watchHandshake(socket, options)
+  let isRefused = false
+  socket.once(REFUSED_EVENT, () => {
+    isRefused = true
+  })
+  const onEarlyEnd = () => socket.destroy()
+  socket.once('end', onEarlyEnd)
+  socket.once('secure', () => {
+    socket.off('end', onEarlyEnd)
+    if (!isRefused) onSecure(socket)
+  })
+  // A failed handshake closes the socket, and is nothing that the server could mend.
+  socket.on('error', () => undefined)
+}
+
+function serverOptions(options: ServerTls): tls.TLSSocketOptions {
+  return {
+    isServer: true,
+    secureContext: contextOf(options),
+    requestCert: options.clientAuth !== 'none',
+    rejectUnauthorized: options.clientAuth === 'required',
+  }
+}
+
 function watchHandshake(socket: tls.TLSSocket, { clientAuth }: ServerTls): void {
   const timeout = setTimeout(() => {
     socket.destroy(new NetError('ETLS', `no TLS handshake in ${HANDSHAKE_TIMEOUT_MS} ms`))
   }, HANDSHAKE_TIMEOUT_MS)
+  takeTurns(socket, () => timeout.refresh())
   socket.once('close', () => clearTimeout(timeout))
   socket.once('secure', () => {
     clearTimeout(timeout)
@@ -151,22 +186,6 @@ export function connectTls(
   } as tls.ConnectionOptions)
 }
 
-/** For a server of node:https. */
-export function httpsOptions(options: ServerTls): tls.TlsOptions {
-  const { key, certificate: cert, trusted, minVersion, maxVersion, ciphers, clientAuth } = options
-  return {
-    key,
-    cert,
-    ...(trusted === null ? {} : { ca: trusted }),
-    minVersion,
-    maxVersion,
-    ciphers: ciphers ?? CIPHERS,
-    honorCipherOrder: true,
-    requestCert: clientAuth !== 'none',
-    rejectUnauthorized: clientAuth === 'required',
-  }
-}
-
 /** Contexts are dear to make, and all connections of one set of options share one. */
 const contexts = new WeakMap<TlsOptions, tls.SecureContext>()
 
@@ -183,6 +202,9 @@ export function contextOf(options: ServerTls | ClientTls): tls.SecureContext {
     maxVersion,
     ciphers: ciphers ?? CIPHERS,
     honorCipherOrder: true,
+    ...('clientAuth' in options ? { ecdhCurve: serverGroups() } : {}),
+    // Neither a resumed session nor a second handshake would wait for its turn, or have its certificate checked.
+    secureOptions: constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION,
     sessionIdContext: 'weir',
   })
   contexts.set(options, context)
