@@ -56,6 +56,7 @@ export {
   textResponse,
 } from './http.ts'
 export { LogThrottle } from './log-throttle.ts'
+export { ownTurn } from './own-turn.ts'
 export { type RoundOptions, Rounds } from './rounds.ts'
 export {
   type DecodedText,

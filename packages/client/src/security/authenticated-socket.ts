@@ -156,13 +156,13 @@ export class AuthenticatedSocket implements Socket {
 
   async #logIn(): Promise<void> {
     const { settings, getToken, timeoutMs } = this.#parts
-    const { clock, random } = this.#env
+    const { clock } = this.#env
     const timer = clock.after(timeoutMs, () => {
       this.#lost(new NetError('ETIMEDOUT', `no answer to the log-in within ${timeoutMs} ms`))
     })
     try {
       const exchange: Exchange = (api, version, body) => this.#exchange(api, version, body)
-      const lifeMs = await logIn({ settings, random, exchange, getToken })
+      const lifeMs = await logIn({ settings, env: this.#env, exchange, getToken })
       this.#isRenewable = lifeMs > 0
       if (lifeMs > 0) this.#renewal = clock.after(lifeMs * RENEW_AFTER, () => this.#renew())
     } finally {

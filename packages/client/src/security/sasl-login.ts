@@ -1,7 +1,7 @@
 // The client's side of an authentication: SaslHandshake and SaslAuthenticate. The caller provides
 // the function that exchanges frames.
 
-import type { Random } from '@weir/core'
+import { type Env, ownTurn } from '@weir/core'
 import {
   decodeMessage,
   decodeResponseHeader,
@@ -28,7 +28,7 @@ export type Exchange = (
 
 export interface LoginParts {
   readonly settings: LoginSettings
-  readonly random: Random
+  readonly env: Pick<Env, 'clock' | 'random'>
   readonly exchange: Exchange
   /** Returns the token for OAUTHBEARER. */
   readonly getToken: () => Promise<string>
@@ -38,7 +38,7 @@ export interface LoginParts {
  * Authenticates. Resolves to the length of the session in milliseconds, 0 for no end. Throws
  * ClientError.
  */
-export async function logIn({ settings, random, exchange, getToken }: LoginParts): Promise<number> {
+export async function logIn({ settings, env, exchange, getToken }: LoginParts): Promise<number> {
   await chooseMechanism(settings.mechanism, exchange)
   const authenticate = async (authBytes: Buffer) => {
     const frame = await exchange(saslAuthenticateApi, AUTHENTICATE_VERSION, { authBytes })
@@ -68,9 +68,11 @@ export async function logIn({ settings, random, exchange, getToken }: LoginParts
     }
     case 'SCRAM-SHA-256':
     case 'SCRAM-SHA-512': {
-      const nonce = random.bytes(NONCE_BYTES).toString('base64url')
+      const nonce = env.random.bytes(NONCE_BYTES).toString('base64url')
       const scram = new ScramClient({ ...settings, nonce })
       const challenge = await authenticate(scram.first())
+      // A node logs in on behalf of whoever sends it a password over HTTP.
+      await ownTurn(env.clock)
       const proof = checked(() => scram.prove(challenge.authBytes))
       const last = await authenticate(proof)
       checked(() => scram.verify(last.authBytes))

@@ -18,6 +18,11 @@ type Mechanism = (typeof MECHANISMS)[number]
 /** Requests over HTTP have none. */
 const NO_API = -1
 
+interface Way {
+  readonly listener: string
+  readonly mechanism: Mechanism
+}
+
 export class ListenerAccess implements UserAccess {
   readonly #node: WeirNode
 
@@ -56,34 +61,37 @@ export class ListenerAccess implements UserAccess {
   readonly foreignHost = (host: string) => foreignHost(this.#node.services, host)
 
   loggedIn({ user, password }: Credentials, remoteAddress: string): readonly ClientPlace[] {
+    const ways = this.#ways()
+    const known = ways.filter(way => this.#knows(way, user))
+    const first = known.filter(way => known.find(each => each.mechanism === way.mechanism) === way)
+    // An unknown user is refused by one log-in, like a wrong password: the time tells nobody who exists.
+    return (first.length > 0 ? first : ways.slice(0, 1)).map(({ listener, mechanism }) => {
+      const login =
+        mechanism === 'PLAIN'
+          ? { mechanism, user, password }
+          : { mechanism, user, password, isToken: false }
+      const isCurrent = passwordWatch(this.#node.services, { listener, mechanism, user })
+      return { ...this.#node.clientOf({ listener, remoteAddress, login }), isCurrent }
+    })
+  }
+
+  /** Everything that takes a password, in the order to try. */
+  #ways(): Way[] {
     const { current } = this.#node.services.settings
-    const tried = new Set<Mechanism>()
-    const places: ClientPlace[] = []
-    for (const { name: listener } of this.#loginListeners()) {
+    return this.#loginListeners().flatMap(({ name: listener }) => {
       const enabled: readonly string[] = current.forListener(listener, 'sasl.enabled.mechanisms')
-      for (const mechanism of MECHANISMS) {
-        if (tried.has(mechanism) || !enabled.includes(mechanism)) continue
-        if (!this.#mayKnow(listener, mechanism, user)) continue
-        tried.add(mechanism)
-        const login =
-          mechanism === 'PLAIN'
-            ? { mechanism, user, password }
-            : { mechanism, user, password, isToken: false }
-        const isCurrent = passwordWatch(this.#node.services, { listener, mechanism, user })
-        places.push({ ...this.#node.clientOf({ listener, remoteAddress, login }), isCurrent })
-      }
-    }
-    return places
+      return MECHANISMS.filter(each => enabled.includes(each)).map(mechanism => ({
+        listener,
+        mechanism,
+      }))
+    })
   }
 
   /** A log-in that must fail would cost time and a line in the log. */
-  #mayKnow(listener: string, mechanism: Mechanism, user: string): boolean {
+  #knows({ listener, mechanism }: Way, user: string): boolean {
     const { settings, metadata } = this.#node.services
-    const known = metadata.credentials.users.get(user)
-    const isPlain = plainUsersOf(settings.current, listener).has(user)
-    // Unknown users are refused by whatever the listener offers.
-    if (known === undefined && !isPlain) return true
-    return mechanism === 'PLAIN' ? isPlain : known?.has(mechanism) === true
+    if (mechanism === 'PLAIN') return plainUsersOf(settings.current, listener).has(user)
+    return metadata.credentials.users.get(user)?.has(mechanism) === true
   }
 
   #loginListeners(): readonly BoundListener[] {

@@ -1,5 +1,7 @@
 // The gateway on a node that serves nobody without a log-in: users, their rights, and the node's own way in.
 
+import crypto from 'node:crypto'
+import { syncBuiltinESMExports } from 'node:module'
 import { consoleOf, WeirNode } from '@weir/broker'
 import { Cluster, createAcls, createTopics, Producer } from '@weir/client'
 import { InlineWorkers, MemoryDisk } from '@weir/core/memory'
@@ -187,6 +189,56 @@ t.test('who has no log-in sees nothing where clients need one, nor who has it no
     active.scram.alter([{ name: 'bob', mechanism }], []),
   )
   t.equal((await ask('GET', 'topics')).status, 401, 'the user is gone')
+})
+
+t.test('passwords are checked one per turn, those of unknown users as well', async t => {
+  const console = await startConsoleNode(LOGGED_IN_ONLY)
+  t.teardown(() => console.stop())
+  let turn = 0
+  const count = () => {
+    turn++
+    counter = setImmediate(count)
+  }
+  let counter = setImmediate(count)
+  const turns: number[] = []
+  const { pbkdf2Sync } = crypto
+  const replace = (stretch: typeof pbkdf2Sync) => {
+    crypto.pbkdf2Sync = stretch
+    syncBuiltinESMExports()
+  }
+  replace((...given) => {
+    turns.push(turn)
+    return pbkdf2Sync(...given)
+  })
+  const guesses = Array.from({ length: 40 }, async (_, index) => {
+    const authorization = `Basic ${Buffer.from(`nobody:${index}`).toString('base64')}`
+    const path = index % 2 === 0 ? '/api/topics' : '/subjects'
+    return (await fetch(`${console.origin}${path}`, { headers: { authorization } })).status
+  })
+  const statuses = await Promise.all(guesses).finally(() => {
+    replace(pbkdf2Sync)
+    clearImmediate(counter)
+  })
+  t.same([...new Set(statuses)], [401])
+  t.equal(turns.length, 40)
+  t.equal(new Set(turns).size, 40)
+})
+
+t.test('a user of the second listener logs in, too', async t => {
+  const login = 'org.apache.kafka.common.security.plain.PlainLoginModule required'
+  const console = await startConsoleNode([
+    'listeners=FIRST://127.0.0.1:0,SECOND://127.0.0.1:0',
+    'listener.security.protocol.map=CONTROLLER:PLAINTEXT,FIRST:SASL_PLAINTEXT,SECOND:SASL_PLAINTEXT',
+    'inter.broker.listener.name=FIRST',
+    'sasl.mechanism.inter.broker.protocol=PLAIN',
+    'sasl.enabled.mechanisms=PLAIN',
+    `listener.name.first.plain.sasl.jaas.config=${login} username="ada" password="a" user_ada="a";`,
+    `listener.name.second.plain.sasl.jaas.config=${login} user_bob="b";`,
+  ])
+  t.teardown(() => console.stop())
+  const authorization = `Basic ${Buffer.from('bob:b').toString('base64')}`
+  const response = await fetch(`${console.origin}/topics`, { headers: { authorization } })
+  t.equal(response.status, 200)
 })
 
 t.test('who is logged in is told that the console only shows things', async t => {

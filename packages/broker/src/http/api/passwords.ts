@@ -1,8 +1,14 @@
 // Checks user and password as the SASL listeners of this node do: PLAIN from the settings, SCRAM from the
 // metadata.
 
-import { type Env, errorMessage } from '@weir/core'
-import { credentialOfPassword, hash, isSameSecret, plainMessage } from '@weir/security'
+import { type Env, errorMessage, ownTurn } from '@weir/core'
+import {
+  credentialOfPassword,
+  hash,
+  isSameSecret,
+  MIN_ITERATIONS,
+  plainMessage,
+} from '@weir/security'
 import { hasPasswords } from '@weir/settings'
 import type { Services } from '../../handlers/services.ts'
 import { SettingsMechanisms } from '../../login/listener-mechanisms.ts'
@@ -13,6 +19,8 @@ import type { Principal } from '../../server/request-context.ts'
 const SCRAM = ['SCRAM-SHA-512', 'SCRAM-SHA-256'] as const
 /** Scripts send their password with each call, and a check takes milliseconds. */
 const MAX_KEPT = 100
+/** The password of an unknown user is checked, too, or the time would tell who exists. */
+const NOBODY = { salt: Buffer.alloc(16), iterations: MIN_ITERATIONS }
 
 export interface CheckedUser {
   readonly principal: Principal
@@ -77,18 +85,17 @@ export class Passwords {
       } catch (error) {
         this.#env.log.warn('cannot check a password', { listener, reason: errorMessage(error) })
       }
-      const mechanism = SCRAM.find(
-        each => names.includes(each) && this.#hasScram(each, user, password),
-      )
-      if (mechanism !== undefined) return { listener, mechanism, user }
+      for (const mechanism of SCRAM.filter(each => names.includes(each))) {
+        await ownTurn(this.#env.clock)
+        if (this.#hasScram(mechanism, user, password)) return { listener, mechanism, user }
+      }
     }
     return null
   }
 
   #hasScram(mechanism: (typeof SCRAM)[number], user: string, password: string): boolean {
     const credential = this.#accounts.scram(mechanism, user, false)?.credential
-    if (credential === undefined) return false
-    const given = credentialOfPassword(mechanism, password, credential)
-    return isSameSecret(given.storedKey, credential.storedKey)
+    const given = credentialOfPassword(mechanism, password, credential ?? NOBODY)
+    return credential !== undefined && isSameSecret(given.storedKey, credential.storedKey)
   }
 }
