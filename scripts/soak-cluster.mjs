@@ -173,6 +173,7 @@ async function quiet(admin, { writers, live, group }) {
   for (const { topic } of TOPICS) {
     const ends = await endOffsets(admin, topic)
     await until(`the reader is at the end of ${topic}`, () => {
+      if (live.violations.length > 0) throw new Error(live.violations.join('; '))
       return ends.every((end, partition) => live.position(topic, partition) >= end)
     })
     if (topic !== group.topic) continue

@@ -10,5 +10,6 @@ const queues = new WeakMap<Clock, FewAtOnce>()
 export function ownTurn(clock: Clock): Promise<void> {
   const queue = queues.get(clock) ?? new FewAtOnce(1)
   queues.set(clock, queue)
-  return queue.run(() => new Promise<void>(resolve => clock.soon(() => resolve())))
+  // biome-ignore lint/nursery/noMisusedPromises: resolve returns nothing.
+  return queue.run(() => new Promise<void>(resolve => clock.soon(resolve)))
 }

@@ -43,7 +43,7 @@ for (const seed of [1, 2, 3]) {
   })
 
   t.test(`a controller is elected although every sync takes seconds, seed ${seed}`, async t => {
-    const cluster = await TestCluster.start({ seed, combined: [1, 2, 3] })
+    const cluster = await TestCluster.start({ seed, combined: [1, 2, 3, 4, 5] })
     const { leaderId } = (await cluster.controller()).controlServices.controller.leadership
     slowDown(cluster, cluster.ids, 2 * SLOW_MS)
     cluster.kill(leaderId as number)
