@@ -67,6 +67,8 @@ function connect() {
     requestTimeoutMs: 6_000,
     connectTimeoutMs: 2_000,
     retryTimeoutMs: 60_000,
+    // The first fault may kill all nodes before a client has connected.
+    onNoBroker: () => true,
   })
 }
 
