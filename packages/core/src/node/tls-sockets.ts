@@ -1,6 +1,6 @@
-// TLS over node:tls, with two things that its own server does not do: bytes are decrypted into the shared
-// buffer (see shared-reads.ts: 1.3 instead of 2.1 CPU s/GB), and a client whose certificate is refused
-// is told so by an alert, so that it gives up instead of trying for ever.
+// TLS over node:tls, with three things that its own server does not do: bytes are decrypted into the shared
+// buffer (shared-reads.ts), handshakes take turns (handshake-turns.ts), and a client whose certificate is
+// refused is told so by an alert, so that it gives up instead of trying for ever.
 
 import { constants } from 'node:crypto'
 import net from 'node:net'
