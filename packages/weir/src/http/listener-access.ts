@@ -64,7 +64,7 @@ export class ListenerAccess implements UserAccess {
     const ways = this.#ways()
     const known = ways.filter(way => this.#knows(way, user))
     const first = known.filter(way => known.find(each => each.mechanism === way.mechanism) === way)
-    // An unknown user is refused by one log-in, like a wrong password: the time tells nobody who exists.
+    // An unknown user is refused by one log-in, and so takes as long as a user with one mechanism.
     return (first.length > 0 ? first : ways.slice(0, 1)).map(({ listener, mechanism }) => {
       const login =
         mechanism === 'PLAIN'
