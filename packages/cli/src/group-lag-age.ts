@@ -5,10 +5,10 @@ import {
   Fetcher,
   listOffsets,
   OFFSET_EARLIEST,
+  type PartitionLag,
   partitionKey,
   type StartPosition,
 } from '@weir/client'
-import type { PartitionLag } from './group-lag.ts'
 
 /**
  * The size of one read. Small, to keep a look at many partitions cheap; a larger batch is still

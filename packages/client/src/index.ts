@@ -52,6 +52,13 @@ export {
   updateFeatures,
 } from './admin/features.ts'
 export {
+  comparePartitions,
+  groupLag,
+  type PartitionLag,
+  type TotalLag,
+  totalLag,
+} from './admin/group-lag.ts'
+export {
   type CommittedOffset,
   commitGroupOffsets,
   deleteGroupOffsets,

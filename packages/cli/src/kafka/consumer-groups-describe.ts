@@ -1,6 +1,12 @@
 // kafka-consumer-groups --describe: offsets, members, state.
-import type { DescribedGroup, GroupMember, TopicPartition } from '@weir/client'
-import { comparePartitions, groupLag, type PartitionLag } from '../group-lag.ts'
+import {
+  comparePartitions,
+  type DescribedGroup,
+  type GroupMember,
+  groupLag,
+  type PartitionLag,
+  type TopicPartition,
+} from '@weir/client'
 import { chosenGroups, describeConsumerGroup } from './group-names.ts'
 import type { ToolContext } from './tool.ts'
 import { type ColumnWidth, renderToolTable, type ToolColumn } from './tool-table.ts'

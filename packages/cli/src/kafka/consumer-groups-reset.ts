@@ -1,6 +1,10 @@
 // kafka-consumer-groups --reset-offsets
-import { type CommittedOffset, fetchGroupOffsets, type TopicPartition } from '@weir/client'
-import { comparePartitions } from '../group-lag.ts'
+import {
+  type CommittedOffset,
+  comparePartitions,
+  fetchGroupOffsets,
+  type TopicPartition,
+} from '@weir/client'
 import { chosenGroups, describeConsumerGroup, splitTopic } from './group-names.ts'
 import {
   commitTargets,

@@ -1,7 +1,6 @@
 // kafka-consumer-groups
-import { deleteGroup, type ListedGroup, type TopicPartition } from '@weir/client'
+import { comparePartitions, deleteGroup, type ListedGroup, type TopicPartition } from '@weir/client'
 import { KafkaError } from '@weir/protocol'
-import { comparePartitions } from '../group-lag.ts'
 import { describeGroups } from './consumer-groups-describe.ts'
 import { resetOffsets } from './consumer-groups-reset.ts'
 import { knownWords } from './group-arguments.ts'

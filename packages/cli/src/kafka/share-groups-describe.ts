@@ -1,5 +1,6 @@
 // kafka-share-groups --describe: offsets, members, state.
 import {
+  comparePartitions,
   type DescribedGroup,
   describeShareGroup,
   fetchShareGroupOffsets,
@@ -7,7 +8,6 @@ import {
   listGroups,
   type ShareGroupOffset,
 } from '@weir/client'
-import { comparePartitions } from '../group-lag.ts'
 import type { ToolContext } from './tool.ts'
 import { renderToolTable, type ToolColumn } from './tool-table.ts'
 

@@ -1,5 +1,6 @@
 // kafka-streams-groups --delete and --delete-offsets
 import {
+  comparePartitions,
   deleteGroup,
   deleteTopics,
   describeStreamsGroup,
@@ -7,7 +8,6 @@ import {
   type ListedGroup,
   listGroups,
 } from '@weir/client'
-import { comparePartitions } from '../group-lag.ts'
 import { removeOffsets } from './group-offsets-removal.ts'
 import { javaException } from './java-errors.ts'
 import { chosenStreamsGroups, inputPartitions, internalTopics } from './streams-group-names.ts'

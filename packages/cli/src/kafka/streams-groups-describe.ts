@@ -1,5 +1,6 @@
 // kafka-streams-groups --describe: offsets, members, state.
 import {
+  comparePartitions,
   type DescribedStreamsGroup,
   describeStreamsGroup,
   fetchGroupOffsets,
@@ -11,7 +12,6 @@ import {
   type StreamsTasks,
   sourcePartitions,
 } from '@weir/client'
-import { comparePartitions } from '../group-lag.ts'
 import { chosenStreamsGroups } from './streams-group-names.ts'
 import { left, type ToolContext } from './tool.ts'
 

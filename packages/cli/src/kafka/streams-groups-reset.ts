@@ -1,6 +1,7 @@
 // kafka-streams-groups --reset-offsets
 import {
   type CommittedOffset,
+  comparePartitions,
   type DescribedStreamsGroup,
   deleteTopics,
   describeStreamsGroup,
@@ -9,7 +10,6 @@ import {
   type TopicPartition,
 } from '@weir/client'
 import { OperatorError } from '@weir/core'
-import { comparePartitions } from '../group-lag.ts'
 import { javaException, MISSING_TOPIC } from './java-errors.ts'
 import {
   commitTargets,

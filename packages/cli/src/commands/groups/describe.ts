@@ -1,8 +1,15 @@
 // weir groups describe: state, offsets and lag. With --watch it refreshes the table.
-import type { Cluster, DescribedGroup, TopicPartition } from '@weir/client'
+import {
+  type Cluster,
+  type DescribedGroup,
+  groupLag,
+  type PartitionLag,
+  type TopicPartition,
+  totalLag,
+} from '@weir/client'
 import { defineCommand } from '../../command.ts'
 import { withCluster } from '../../connect.ts'
-import { describeExistingGroup, groupLag, type PartitionLag } from '../../group-lag.ts'
+import { describeExistingGroup } from '../../existing-group.ts'
 import { lagAges } from '../../group-lag-age.ts'
 import { isSettled } from '../../group-members.ts'
 import type { CliIo, Output } from '../../io.ts'
@@ -113,7 +120,8 @@ function toJson({ group, lag }: GroupReport): unknown {
     assignmentEpoch: group.assignmentEpoch,
     members: group.members.length,
     reconcilingMembers: group.members.filter(member => !isSettled(group, member)).length,
-    lag: sumOf(lag),
+    lag: totalLag(lag).lag,
+    isLagComplete: totalLag(lag).gaps.length === 0,
     lagSeconds: secondsOf(largestAge(lag)),
     partitions: lag.map(({ member, lagMs, ...row }) => ({
       ...row,
@@ -139,8 +147,17 @@ function renderReports(output: Output, reports: readonly GroupReport[]): string 
   return reports.map(report => renderReport(output, report)).join('\n')
 }
 
-function sumOf(lag: readonly PartitionRow[]): number {
-  return lag.reduce((sum, row) => sum + (row.lag ?? 0), 0)
+/** The total, and the partitions that are missing from it. */
+function lagFields(rows: readonly PartitionRow[]): Field[] {
+  const { lag, gaps } = totalLag(rows)
+  const age = formatAge(largestAge(rows))
+  const total = age === null ? lag : `${counted(lag, 'record')}, ${age}`
+  if (gaps.length === 0) return [{ name: 'Lag', value: total }]
+  const names = gaps.map(({ topic, partition, gap }) => `${topic}-${partition} (${gap})`)
+  return [
+    { name: 'Lag', value: `at least ${total}` },
+    { name: 'Lag unknown', value: names.join(', ') },
+  ]
 }
 
 /** The largest known age. Null if none is known. */
@@ -175,7 +192,6 @@ function consumerFields(group: DescribedGroup): Field[] {
 }
 
 function renderReport(output: Output, { group, lag }: GroupReport): string {
-  const age = formatAge(largestAge(lag))
   const fields = renderFields(output, [
     { name: 'Group', value: group.groupId, style: 'cyan' },
     { name: 'State', value: group.state },
@@ -184,7 +200,7 @@ function renderReport(output: Output, { group, lag }: GroupReport): string {
     { name: 'Members', value: group.members.length },
     { name: 'Assignor', value: group.protocol },
     { name: 'Coordinator', value: `node ${group.coordinatorId}` },
-    { name: 'Lag', value: age === null ? sumOf(lag) : `${counted(sumOf(lag), 'record')}, ${age}` },
+    ...lagFields(lag),
   ])
   if (lag.length === 0) return `${fields}\nThe group has no committed offsets and no partitions.\n`
   if (group.type === 'share') return `${fields}\n${renderShareGroup(output, { group, lag })}`

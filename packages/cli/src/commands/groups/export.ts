@@ -1,10 +1,9 @@
 // weir groups export: writes the committed offsets of groups to standard output.
-import { fetchGroupOffsets, listGroups } from '@weir/client'
+import { comparePartitions, fetchGroupOffsets, listGroups } from '@weir/client'
 import { defineCommand } from '../../command.ts'
 import { withCluster } from '../../connect.ts'
 import { CommandError, UsageError } from '../../errors.ts'
 import { type ExportedGroup, toCsvFile, toJsonFile } from '../../group-file.ts'
-import { comparePartitions } from '../../group-lag.ts'
 import { unknownGroup } from '../../names.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { counted } from '../../output/counted.ts'

@@ -1,8 +1,8 @@
 // weir groups members
-import type { GroupMember, TopicPartition } from '@weir/client'
+import { comparePartitions, type GroupMember, type TopicPartition } from '@weir/client'
 import { defineCommand } from '../../command.ts'
 import { withCluster } from '../../connect.ts'
-import { comparePartitions, describeExistingGroup } from '../../group-lag.ts'
+import { describeExistingGroup } from '../../existing-group.ts'
 import { isSettled, reconciliationOf } from '../../group-members.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { printJson } from '../../output/json.ts'

@@ -4,6 +4,7 @@ import {
   type Cluster,
   type CommittedOffset,
   commitGroupOffsets,
+  comparePartitions,
   describeGroup,
   fetchGroupOffsets,
   fetchShareGroupOffsets,
@@ -12,7 +13,7 @@ import {
 import { defineCommand } from '../../command.ts'
 import { withCluster } from '../../connect.ts'
 import { CommandError, throwFirst, UsageError } from '../../errors.ts'
-import { comparePartitions, refuseActiveGroup } from '../../group-lag.ts'
+import { refuseActiveGroup } from '../../existing-group.ts'
 import {
   bootstrapOption,
   executeOption,

@@ -1,20 +1,12 @@
 // Offsets and lag of a group: its committed offsets, the ends of the partitions, and the members
-// that own them.
-import {
-  type Cluster,
-  type DescribedGroup,
-  describeGroup,
-  fetchGroupOffsets,
-  fetchShareGroupOffsets,
-  type GroupMember,
-  listOffsets,
-  OFFSET_LATEST,
-  partitionKey,
-  type TopicPartition,
-} from '@weir/client'
-import { CommandError } from './errors.ts'
-import { unknownGroup } from './names.ts'
-import { counted } from './output/counted.ts'
+// that own them. An unknown lag is null, never 0.
+import type { Cluster } from '../cluster.ts'
+import type { PartitionOutcome } from '../leaders.ts'
+import { partitionKey, type TopicPartition } from '../topic-partition.ts'
+import { fetchGroupOffsets } from './group-offsets.ts'
+import type { DescribedGroup, GroupMember } from './groups.ts'
+import { listOffsets, OFFSET_LATEST, type OffsetAnswer, type OffsetQuery } from './offsets.ts'
+import { fetchShareGroupOffsets } from './share-groups.ts'
 
 export interface PartitionLag extends TopicPartition {
   /**
@@ -26,49 +18,12 @@ export interface PartitionLag extends TopicPartition {
   readonly committedEpoch: number
   /** Null if the partition does not exist any more or has no leader. */
   readonly endOffset: number | null
+  /** Null if the group has no committed offset, or if `gap` says why the lag is unknown. */
   readonly lag: number | null
+  /** Null if the end offset is known, otherwise the name of the error, such as LEADER_NOT_AVAILABLE. */
+  readonly gap: string | null
   /** Always null in a share group, where several members work on a partition. */
   readonly member: GroupMember | null
-}
-
-/** Describes a group. Throws a CommandError if it does not exist. */
-export async function describeExistingGroup(
-  cluster: Cluster,
-  groupId: string,
-): Promise<DescribedGroup> {
-  const group = await describeGroup(cluster, groupId)
-  if (group.error?.errorName === 'GROUP_ID_NOT_FOUND' || isGone(group)) {
-    // A group that has offsets but never had members exists, although this API does not return it.
-    const offsets = await fetchGroupOffsets(cluster, groupId)
-    if (offsets.length === 0) throw new CommandError(await unknownGroup(cluster, groupId))
-    return { ...group, error: null, state: 'Empty' }
-  }
-  if (group.error !== null) throw group.error
-  return group
-}
-
-const ACTIVE_STATES = new Set([
-  'Stable',
-  'PreparingRebalance',
-  'CompletingRebalance',
-  'Assigning',
-  'Reconciling',
-])
-
-/**
- * Throws a CommandError if the group has members: they would not notice the change and would
- * overwrite it with their next commit.
- */
-export async function refuseActiveGroup(cluster: Cluster, groupId: string): Promise<void> {
-  const group = await describeGroup(cluster, groupId)
-  if (group.error !== null || !ACTIVE_STATES.has(group.state)) return
-  throw new CommandError(
-    `group '${groupId}' is ${group.state} with ${counted(group.members.length, 'member')}: stop them before its offsets are moved`,
-  )
-}
-
-function isGone(group: DescribedGroup): boolean {
-  return group.error === null && group.state === 'Dead'
 }
 
 /** All partitions that the group owns or has committed offsets for, by topic and number. */
@@ -103,6 +58,7 @@ export async function groupLag(cluster: Cluster, group: DescribedGroup): Promise
       endOffset,
       lag:
         offset === undefined || endOffset === null ? null : Math.max(0, endOffset - offset.offset),
+      gap: gapOf(ends[index]),
       member: owners.get(partitionKey({ topic, partition })) ?? null,
     }
   })
@@ -122,6 +78,7 @@ async function shareGroupLag(cluster: Cluster, groupId: string): Promise<Partiti
     committedEpoch: leaderEpoch,
     endOffset: ends[index]?.value?.offset ?? null,
     lag,
+    gap: gapOf(ends[index]),
     member: null,
   }))
 }
@@ -129,4 +86,23 @@ async function shareGroupLag(cluster: Cluster, groupId: string): Promise<Partiti
 export function comparePartitions(a: TopicPartition, b: TopicPartition): number {
   if (a.topic !== b.topic) return a.topic < b.topic ? -1 : 1
   return a.partition - b.partition
+}
+
+function gapOf(end: PartitionOutcome<OffsetQuery, OffsetAnswer> | undefined): string | null {
+  if (end?.value != null) return null
+  return end?.error?.errorName ?? 'LEADER_NOT_AVAILABLE'
+}
+
+export interface TotalLag {
+  /** The sum of the known lags. It is a lower bound unless `gaps` is empty. */
+  readonly lag: number
+  /** The partitions whose lag is unknown because their end offset is. */
+  readonly gaps: readonly PartitionLag[]
+}
+
+export function totalLag(partitions: readonly PartitionLag[]): TotalLag {
+  return {
+    lag: partitions.reduce((sum, each) => sum + (each.lag ?? 0), 0),
+    gaps: partitions.filter(each => each.gap !== null && each.lag === null),
+  }
 }
