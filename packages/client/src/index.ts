@@ -37,6 +37,25 @@ export {
   listConfigResources,
 } from './admin/configs.ts'
 export {
+  type DeadLetter,
+  type DeadLetterLog,
+  deadLetterTopicOf,
+  openDeadLetters,
+  waitingLetters,
+} from './admin/dead-letters/dead-letter-log.ts'
+export {
+  type DeadLetterOrigin,
+  deadLetterOrigin,
+  ORIGIN_HEADER,
+} from './admin/dead-letters/headers.ts'
+export { redriveNoteOf } from './admin/dead-letters/ledger.ts'
+export {
+  type ChosenLetter,
+  chosenLetter,
+  Redrive,
+  type RedriveOptions,
+} from './admin/dead-letters/redrive.ts'
+export {
   createDelegationToken,
   type DelegationToken,
   describeDelegationTokens,

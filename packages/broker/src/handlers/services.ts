@@ -1,6 +1,7 @@
 // What handlers may use, in an interface per area. A handler's first parameter names those that it
 // uses; they are built where the node is built, and never imported as values.
 
+import type { Address } from '@weir/client'
 import type { MetadataImage } from '@weir/controller'
 import type { Env } from '@weir/core'
 import type { LogManager } from '@weir/log'
@@ -111,6 +112,8 @@ export interface ConsoleServices {
   /** The other nodes, as the web console asks them. */
   readonly peers: ConsolePeers
   readonly forwarder: ControllerForwarder
+  /** A way into the cluster with the rights of a node. The caller checks the rights of its user. */
+  readonly ownClient: () => { readonly env: Env; readonly bootstrap: Address }
 }
 
 /** A broker as a client on the listener of its request should see it. */

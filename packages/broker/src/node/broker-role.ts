@@ -305,6 +305,7 @@ export class BrokerRole {
       streamsTopics: new StreamsTopics(env, autoTopics),
       groups: this.#groups.shards,
       shares: this.#shares,
+      ownClient: () => this.ownClient(),
       forwarder: plane.forwarder,
       peers: new ConsolePeers(plane.security.brokerEnv, {
         nodeId,

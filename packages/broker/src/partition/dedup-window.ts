@@ -20,6 +20,7 @@ import {
   RecordWalker,
 } from '@weir/protocol'
 import { batchWithRecords } from './batch-with-records.ts'
+import { withOrigin } from './dedup-origin.ts'
 import type { Partition } from './partition.ts'
 import type { PartitionListener } from './partition-types.ts'
 
@@ -183,16 +184,12 @@ export class DedupWindow implements PartitionListener {
   #idOf(walker: RecordWalker, payload: Buffer): string | null {
     const { header } = this.rules
     const { keyAt, keyLength, headerCount } = walker
-    if (header === null) {
-      return keyLength < 0 ? null : payload.toString('latin1', keyAt, keyAt + keyLength)
-    }
-    if (headerCount === 0) return null
-    return (
-      walker
-        .headers()
-        .find(each => each.key === header)
-        ?.value?.toString('latin1') ?? null
-    )
+    const headers = headerCount === 0 ? [] : walker.headers()
+    const key = () =>
+      keyLength < 0 ? undefined : payload.toString('latin1', keyAt, keyAt + keyLength)
+    const id =
+      header === null ? key() : headers.find(each => each.key === header)?.value?.toString('latin1')
+    return id === undefined ? null : withOrigin(id, headers)
   }
 }
 

@@ -46,3 +46,6 @@ export function memoryIo(
     watchReader: () => ({ hasLeft: () => Promise.resolve(false) }),
   }
 }
+
+/** For tests of packages that do not import the protocol. */
+export { buildRecordBatch, type NewRecord } from '@weir/protocol'

@@ -84,30 +84,36 @@ async function ofEachTopic<R extends Answered>(
 
 /**
  * Sends a batch that has the id and the sequence of a producer, until all replicas have it. Sent again, it is
- * recognised. Throws KafkaError and ClientError.
+ * recognised. Returns the base offset, or -1 if the broker does not say it. Throws KafkaError and ClientError.
  */
 export async function sendBatch(
   cluster: Cluster,
   { topic, partition }: TopicPartition,
   records: Buffer,
-): Promise<void> {
-  await cluster.retry(async () => {
+): Promise<number> {
+  return await cluster.retry(async () => {
     const { partitions } = await cluster.topic(topic)
     const leaderId = partitions[partition]?.leaderId ?? -1
-    const connection = await cluster.connectionToLeader(leaderId)
-    const partitionData = [{ index: partition, records }]
-    const request = { acks: -1, timeoutMs: ACK_TIMEOUT_MS }
-    const answer = await connection.request(
-      produceApi,
-      { ...request, topicData: [{ name: topic, partitionData }] },
-      { maxVersion: LAST_NAMED_PRODUCE },
-    )
-    const response = answer.responses[0]?.partitionResponses[0]
-    const code = response?.errorCode ?? -1
-    if (code === 0 || errorName(code) === 'DUPLICATE_SEQUENCE_NUMBER') return
-    cluster.forgetTopic(topic)
-    const text = response?.errorMessage ?? errorName(code)
-    throw new KafkaError(errorName(code), `${topic}-${partition}: ${text}`)
+    try {
+      const connection = await cluster.connectionToLeader(leaderId)
+      const partitionData = [{ index: partition, records }]
+      const request = { acks: -1, timeoutMs: ACK_TIMEOUT_MS }
+      const answer = await connection.request(
+        produceApi,
+        { ...request, topicData: [{ name: topic, partitionData }] },
+        { maxVersion: LAST_NAMED_PRODUCE },
+      )
+      const response = answer.responses[0]?.partitionResponses[0]
+      const code = response?.errorCode ?? -1
+      if (code === 0) return response?.baseOffset ?? -1
+      if (errorName(code) === 'DUPLICATE_SEQUENCE_NUMBER') return -1
+      const text = response?.errorMessage ?? errorName(code)
+      throw new KafkaError(errorName(code), `${topic}-${partition}: ${text}`)
+    } catch (error) {
+      // The leader may have changed, also if the connection failed.
+      cluster.forgetTopic(topic)
+      throw error
+    }
   })
 }
 

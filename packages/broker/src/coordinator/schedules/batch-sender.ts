@@ -6,7 +6,7 @@ import { type ErrorName, KafkaError } from '@weir/protocol'
 import type { MovedBatch } from '@weir/shares'
 import type { Partition } from '../../partition/partition.ts'
 import type { TopicAppender } from '../topic-appender.ts'
-import { batchOf, type WaitingRecord, WaitingRecords } from './moved-records.ts'
+import { batchOf, type WaitingRecord, WaitingRecords, withOrigins } from './moved-records.ts'
 
 const RETRY_MS = 250
 const MAX_RETRY_MS = 10_000
@@ -40,6 +40,8 @@ export interface ScheduleTarget {
   /** 0 while there is no such topic. */
   readonly partitionCount: number
   readonly maxMessageBytes: number
+  /** Whether the topic has weir.dedup.by. */
+  readonly deduplicates?: boolean
 }
 
 /** What is moved together: records by partition of the target. */
@@ -89,8 +91,9 @@ export class BatchSender {
     found: readonly WaitingRecord[],
     isFresh: boolean,
   ): Promise<boolean> {
-    const maxBytes = this.#parts.target().maxMessageBytes
-    const bytes = batchOf(moved, found, { nowMs: this.#env.clock.nowMs(), maxBytes })
+    const { maxMessageBytes: maxBytes, deduplicates } = this.#parts.target()
+    const records = deduplicates === true ? withOrigins(moved, found) : found
+    const bytes = batchOf(moved, records, { nowMs: this.#env.clock.nowMs(), maxBytes })
     let mayBeThere = !isFresh
     for (let pauseMs = RETRY_MS; !this.isClosed; pauseMs = Math.min(2 * pauseMs, MAX_RETRY_MS)) {
       const { topic, partitionCount } = this.#parts.target()

@@ -1,6 +1,6 @@
 // Reads records of a scheduled topic and makes the batches that move them.
 
-import { partitionOfKey } from '@weir/client'
+import { ORIGIN_HEADER, partitionOfKey } from '@weir/client'
 import {
   batchBaseOffset,
   batchLastOffset,
@@ -138,4 +138,13 @@ export function batchOf(
     builder.append({ timestamp: nowMs, key, value, headers: others })
   }
   return builder.build()
+}
+
+/** The records with a header that tells each delivery apart, so that deduplication keeps them all. */
+export function withOrigins(moved: MovedBatch, found: readonly WaitingRecord[]): WaitingRecord[] {
+  return found.map((record, index) => {
+    const value = Buffer.from(`schedule/${moved.producerId}/${moved.baseSequence + index}`)
+    const others = record.headers.filter(header => header.key !== ORIGIN_HEADER)
+    return { ...record, headers: [...others, { key: ORIGIN_HEADER, value }] }
+  })
 }

@@ -90,6 +90,7 @@ export class Schedules implements LeadershipListener, MetadataSubscriber {
       topic,
       partitionCount: metadata.topic(topic)?.partitions.length ?? 0,
       maxMessageBytes: settings.topicConfig(topic).maxMessageBytes,
+      deduplicates: settings.topicConfig(topic).dedup !== null,
     }
   }
 }

@@ -108,24 +108,7 @@ async function write(call: ApiCall, change: Change): Promise<void> {
   }
 }
 
-/** Never rejects. */
-export async function noteRedriven(
-  call: ApiCall,
-  topic: string,
-  letters: readonly string[],
-): Promise<void> {
-  await write(call, {
-    timeMs: call.nowMs,
-    user: call.user.principal.name,
-    host: call.user.host,
-    what: `sent back ${letters.length} of ${topic}`,
-    refusal: null,
-    undo: null,
-    redriven: { topic, topicId: call.services.metadata.topic(topic)?.topicId, letters },
-  })
-}
-
-/** The dead letters of a topic that were sent back in the last seven days, as `partition:offset`. */
+/** The dead-letter records that consoles of earlier versions noted here as sent back, as `partition:offset`. */
 export async function redrivenOf(call: ApiCall, topic: string): Promise<Set<string>> {
   const letters = new Set<string>()
   const now = call.services.metadata.topic(topic)?.topicId

@@ -6,7 +6,7 @@ import type { WaitingMove } from './group-moves.ts'
 import type { Pace } from './groups.ts'
 import { Passwords } from './passwords.ts'
 import { Rates } from './rates.ts'
-import type { Redrive } from './redrives.ts'
+import type { RedriveProgress } from './redrives.ts'
 import type { SchemaBook } from './schemas.ts'
 import { SearchSlots } from './search-slots.ts'
 import { Sessions } from './sessions.ts'
@@ -25,7 +25,7 @@ export class ConsoleState {
 
   /** Moves of groups that wait until nobody reads. */
   readonly moves = new Map<string, WaitingMove>()
-  readonly redrives = new Map<string, Redrive>()
+  readonly redrives = new Map<string, RedriveProgress>()
   /** The letters that a running redrive sends, as `partition:offset`, by its id. */
   readonly lettersOnTheirWay = new Map<string, ReadonlySet<string>>()
   /** Whether the newest record of a partition is a dead letter, and from when. */

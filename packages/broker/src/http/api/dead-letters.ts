@@ -5,7 +5,7 @@ import { records } from '@weir/protocol'
 import type { Partition } from '../../partition/partition.ts'
 import { type ApiCall, json } from './api-call.ts'
 import { redrivenOf } from './changes.ts'
-import { letterOf, redrivenIn } from './dead-letter-headers.ts'
+import { letterOf, NO_REASON, redrivenIn } from './dead-letter-headers.ts'
 import { gather } from './gather.ts'
 import type { ShownRecord } from './record-json.ts'
 import { searchRecords } from './record-search.ts'
@@ -19,7 +19,7 @@ const LOOK_MS = 800
 const MAX_LETTERS = 10_000
 const MAX_REASON = 120
 /** Notes of what was sent back name 100 letters. */
-const READ_BYTES = 2_000
+const READ_BYTES = 2_500
 
 interface LetterTopic {
   readonly topic: string
@@ -79,7 +79,7 @@ async function newestLetter(call: ApiCall, partition: Partition): Promise<number
       if (++looked > MAX_LOOKED_AT) break
       const shown = headers.map(({ key, value }) => [key, textOf(value)] as const)
       const isOfLetters =
-        letterOf({ headers: shown }) !== null || redrivenIn({ headers: shown }).length > 0
+        letterOf({ headers: shown }) !== null || redrivenIn({ headers: shown }) !== null
       if (isOfLetters) newestMs = timestamp
     }
   }
@@ -116,15 +116,15 @@ export async function lettersIn(call: ApiCall, topic: string, count: number): Pr
   for await (const piece of search) {
     for (const hit of piece.kind === 'hits' ? piece.hits : []) {
       if (letterOf(hit) !== null) letters.push(hit)
-      else for (const offset of redrivenIn(hit)) sentBack.add(`${hit.partition}:${offset}`)
+      else for (const offset of redrivenIn(hit) ?? []) sentBack.add(`${hit.partition}:${offset}`)
     }
   }
   return { letters, sentBack }
 }
 
 /** Long reasons end in what differs each time. */
-export function reasonOf(record: ShownRecord): string {
-  const line = (letterOf(record)?.reason ?? '').split('\n', 1)[0] ?? ''
+export function shortReason(reason: string): string {
+  const line = (reason || NO_REASON).split('\n', 1)[0] ?? ''
   return line.length > MAX_REASON ? `${line.slice(0, MAX_REASON)}…` : line
 }
 
@@ -137,7 +137,7 @@ export async function describeDeadLetters(call: ApiCall): Promise<HttpResponse> 
     { count: number; sentBack: number; newestMs: number; to: Set<string> }
   >()
   for (const letter of letters) {
-    const reason = reasonOf(letter)
+    const reason = shortReason(letterOf(letter)?.reason ?? '')
     const known = reasons.get(reason) ?? {
       count: 0,
       sentBack: 0,

@@ -121,10 +121,3 @@ function bytesIn(value: unknown, name: string): Buffer | null {
   if (digits === Math.ceil((bytes.length * 4) / 3)) return bytes
   throw invalid(`the base64 of '${name}' is not valid`)
 }
-
-/** Sends one record to the partition of its key. Throws an ApiError if the topic is gone. */
-export async function sendRecord(call: ApiCall, topic: string, record: Fields): Promise<void> {
-  const count = call.services.metadata.topic(topic)?.partitions.length
-  if (count === undefined) throw new ApiError(404, 'UNKNOWN_TOPIC', `there is no topic ${topic}`)
-  await sendTo(call, topic, partitionOf(call, record, count), [record])
-}

@@ -1,12 +1,11 @@
 // weir queues list: what waits, is held, failed and died in each queue.
-import type { Cluster } from '@weir/client'
+import { type Cluster, deadLetterTopicOf, openDeadLetters, waitingLetters } from '@weir/client'
 import { defineCommand } from '../../command.ts'
 import { withCluster } from '../../connect.ts'
 import { isForbidden, UsageError } from '../../errors.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { printJson } from '../../output/json.ts'
 import { renderTable } from '../../output/table.ts'
-import { type DeadLetter, deadLetterTopicOf, readDeadLetters } from '../../queues/dead-letters.ts'
 import {
   partitionsOfQueue,
   type QueueState,
@@ -107,17 +106,20 @@ async function rowsOf(cluster: Cluster, groupId: string): Promise<Row[]> {
   const letters = await lettersOf(cluster, groupId)
   return states.map(state => {
     if (letters === null) return { ...state, dead: null }
-    const ofTopic = letters.filter(letter => letter.source.topic === state.topic)
-    return { ...state, dead: ofTopic.length + state.setAside }
+    return { ...state, dead: (letters.get(state.topic) ?? 0) + state.setAside }
   })
 }
 
-async function lettersOf(cluster: Cluster, groupId: string): Promise<DeadLetter[] | null> {
+/** The numbers of the group's dead-letter records, by the topic that they came from. */
+async function lettersOf(cluster: Cluster, groupId: string): Promise<Map<string, number> | null> {
   try {
     const topic = await deadLetterTopicOf(cluster, groupId)
-    if (topic === null) return []
-    const { letters } = await readDeadLetters(cluster, topic)
-    return letters.filter(letter => letter.group === groupId)
+    const counts = new Map<string, number>()
+    if (topic === null) return counts
+    for await (const { origin } of waitingLetters(await openDeadLetters(cluster, topic))) {
+      if (origin.group === groupId) counts.set(origin.topic, (counts.get(origin.topic) ?? 0) + 1)
+    }
+    return counts
   } catch (error) {
     if (isForbidden(error)) return null
     throw error

@@ -1,17 +1,19 @@
 // weir queues redrive: sends dead letters back to where they came from.
+import {
+  type ChosenLetter,
+  chosenLetter,
+  type DeadLetter,
+  deadLetterTopicOf,
+  openDeadLetters,
+  Redrive,
+  waitingLetters,
+} from '@weir/client'
 import { defineCommand } from '../../command.ts'
 import { withCluster } from '../../connect.ts'
 import { CommandError, UsageError } from '../../errors.ts'
 import { bootstrapOption, executeOption, jsonOption, NOTHING_CHANGED } from '../../options.ts'
 import { printJson } from '../../output/json.ts'
 import { renderTable } from '../../output/table.ts'
-import {
-  copiesHeaders,
-  type DeadLetter,
-  deadLetterTopicOf,
-  readDeadLetters,
-} from '../../queues/dead-letters.ts'
-import { Redriving } from '../../queues/redriving.ts'
 import { parseTimestampMs } from '../../values/duration.ts'
 import { parseKeyValues } from '../../values/key-values.ts'
 
@@ -39,6 +41,12 @@ export const redriveQueueCommand = defineCommand({
     },
     max: { alias: 'n', type: 'number', describe: 'At most so many, the oldest first' },
     rate: { type: 'number', describe: 'Records a second', defaultDescription: 'no limit' },
+    'max-returns': {
+      type: 'number',
+      describe:
+        'Skip records that were sent back this often, and count returns in the header weir-sent-back',
+      defaultDescription: 'no limit',
+    },
     ...executeOption,
   },
   examples: [
@@ -51,6 +59,8 @@ export const redriveQueueCommand = defineCommand({
     const { rate = Number.POSITIVE_INFINITY, max = Number.POSITIVE_INFINITY } = args
     if (!(rate > 0)) throw new UsageError('--rate is a number above 0')
     if (!(max > 0)) throw new UsageError('--max is a number above 0')
+    const maxReturns = args['max-returns'] ?? Number.POSITIVE_INFINITY
+    if (!(maxReturns > 0)) throw new UsageError('--max-returns is a number above 0')
     const isWanted = filterOf(args)
     return await withCluster(io, args, async cluster => {
       const topic = await deadLetterTopicOf(cluster, args.group)
@@ -59,23 +69,32 @@ export const redriveQueueCommand = defineCommand({
           `group '${args.group}' has no dead letter topic: errors.deadletterqueue.topic.name is not set`,
         )
       }
-      const found = await readDeadLetters(cluster, topic)
-      const letters = found.letters.filter(isWanted).slice(0, max)
+      const logs = await openDeadLetters(cluster, topic)
+      const chosen: ChosenLetter[] = []
+      const summaries = new Map<string, Summary>()
+      for await (const letter of waitingLetters(logs)) {
+        if (chosen.length + 1 > max) break
+        if (!isWanted(letter) || letter.origin.sentBack >= maxReturns) continue
+        chosen.push(chosenLetter(letter))
+        addTo(summaries, letter)
+      }
       if (!args.execute) {
-        const rows = summaryOf(letters)
+        const rows = [...summaries.values()].sort((a, b) => b.count - a.count)
         if (args.json) printJson(io, rows)
         else void io.stdout.write(renderTable(io.stdout, COLUMNS, rows))
         if (!args.json) void io.stderr.write(`${NOTHING_CHANGED}\n`)
         return 0
       }
       const isInterrupted = () => io.signal.aborted
-      const hasHeaders = await copiesHeaders(cluster, args.group)
-      const redriving = new Redriving(cluster, { rate, hasHeaders, isInterrupted })
-      await redriving.resume(found)
-      await redriving.run(letters)
-      const { sentCount } = redriving
-      if (args.json) printJson(io, { sent: sentCount })
-      else void io.stdout.write(`Sent ${sentCount} of ${letters.length} dead letters back\n`)
+      const countsReturns = Number.isFinite(maxReturns)
+      const redrive = new Redrive(cluster, logs, { rate, countsReturns, isInterrupted })
+      await redrive.run(chosen)
+      const { sent, sentByOthers } = redrive
+      const others = sentByOthers === 0 ? '' : `; another redrive sent ${sentByOthers}`
+      if (args.json) printJson(io, { sent, ...(sentByOthers === 0 ? {} : { sentByOthers }) })
+      else void io.stdout.write(`Sent ${sent} of ${chosen.length} dead letters back${others}\n`)
+      const failures = redrive.describeFailures()
+      if (failures.length > 0) throw new CommandError(failures.join('; '))
       return isInterrupted() ? 1 : 0
     })
   },
@@ -93,14 +112,9 @@ const COLUMNS = [
   { title: 'RECORDS', cell: (row: Summary) => row.count, align: 'right' as const },
 ]
 
-function summaryOf(letters: readonly DeadLetter[]): Summary[] {
-  const counts = new Map<string, Summary>()
-  for (const { source, reason } of letters) {
-    const key = `${source.topic}\0${reason}`
-    const count = (counts.get(key)?.count ?? 0) + 1
-    counts.set(key, { topic: source.topic, reason, count })
-  }
-  return [...counts.values()].sort((a, b) => b.count - a.count)
+function addTo(summaries: Map<string, Summary>, { origin: { topic, reason } }: DeadLetter): void {
+  const key = `${topic}\0${reason}`
+  summaries.set(key, { topic, reason, count: (summaries.get(key)?.count ?? 0) + 1 })
 }
 
 function filterOf(args: {
@@ -121,8 +135,8 @@ function filterOf(args: {
     )
     const isInTime = timestamp >= sinceMs && timestamp < untilMs
     return (
-      letter.group === args.group &&
-      letter.reason.toLowerCase().includes(reason) &&
+      letter.origin.group === args.group &&
+      letter.origin.reason.toLowerCase().includes(reason) &&
       isInTime &&
       hasHeaders
     )
