@@ -11,6 +11,7 @@ import { DeliveryRanges } from './delivery/delivery-ranges.ts'
 import { DEFAULT_DELIVERY_RULES } from './delivery/delivery-rules.ts'
 import { PartitionDeliveries } from './delivery/partition-deliveries.ts'
 import { ACKNOWLEDGED, ACQUIRED, settled } from './delivery/record-state.ts'
+import { recordTimeOf } from './schedule/record-time.ts'
 import { Schedule } from './schedule/schedule.ts'
 
 const COUNT = 200_000
@@ -97,12 +98,30 @@ t.test('a schedule remembers nothing of the keys whose records have gone', async
   for (let offset = 0; offset < COUNT; offset++) {
     const key = `reminder of customer ${offset}`
     schedule.add({ offset, key, isCancellation: false, dueMs: offset, cron: null })
-    for (const moved of schedule.take(offset, 1)) {
-      schedule.settle(1, offset)
-      schedule.left(moved, key)
-    }
+    schedule.settle(schedule.take(offset, 1).length, offset)
   }
   const bytes = usedBytes() - before
   t.equal(schedule.size, 0)
   t.ok(bytes < MAX_BYTES / 10, megabytes(bytes))
+})
+
+t.test('waiting cron records in all time zones cost what the manual says', async t => {
+  const count = 50_000
+  const zones = Intl.supportedValuesOf('timeZone')
+  const schedule = new Schedule()
+  const before = usedBytes()
+  for (let offset = 0; offset < count; offset++) {
+    const text = `${offset % 60} ${offset % 23} ${1 + (offset % 28)} * *`
+    const headers = [
+      { key: 'weir-cron', value: Buffer.from(text) },
+      { key: 'weir-time-zone', value: Buffer.from(zones[offset % zones.length] ?? '') },
+    ]
+    const time = recordTimeOf(headers, 0)
+    const cron = time.kind === 'cron' ? time.cron : null
+    const key = Buffer.from(`${offset}`.padStart(44, 'k')).toString('latin1')
+    schedule.add({ offset, key, isCancellation: false, dueMs: cron?.nextAfter(0) ?? 0, cron })
+  }
+  const bytes = (usedBytes() - before) / count
+  t.equal(schedule.size, count)
+  t.ok(bytes < 350, `${bytes.toFixed(0)} bytes each`)
 })

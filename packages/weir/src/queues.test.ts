@@ -258,6 +258,18 @@ t.test('records past their time to live go to the dead letters, one may say its 
   t.equal(String(reason?.value), 'Offset was older than its time to live.')
 })
 
+t.test('with the largest weir.ttl.ms only records with the header expire', async t => {
+  const topics = [{ name: 'codes', settings: { 'weir.ttl.ms': '9223372036854775807' } }]
+  const kit = await startQueueKit({ topics, clock: 'manual' })
+  const { weir } = kit
+  t.teardown(() => kit.stop())
+  await weir.runUntil(kit.configure('group', 'g', { 'share.auto.offset.reset': 'earliest' }))
+  const short = { value: 'short', headers: { 'weir-ttl-ms': '500' }, timestamp: weir.now() }
+  await weir.runUntil(kit.send('codes', [short, { value: 'ancient', timestamp: 1 }]))
+  await weir.advance(1000)
+  t.equal(textOf(await weir.runUntil(kit.worker('g', 'codes', 5).next())), 'ancient')
+})
+
 t.test('an id is stored once within its window, whoever leads', async t => {
   const settings = { 'weir.dedup.by': 'header:id', 'weir.dedup.window.ms': 60_000 }
   const kit = await startQueueKit({ topics: [{ name: 'events', settings }], clock: 'manual' })

@@ -9,6 +9,8 @@ import type { Partition } from './partition.ts'
 import type { PartitionConfig } from './partition-config.ts'
 import type { AppendRefusal } from './partition-types.ts'
 
+/** A batch is refused as a whole, so the search for more wrong times ends here. */
+const MAX_RECORD_ERRORS = 100
 const NOT_CANCELLABLE =
   'weir-cron needs a topic with cleanup.policy=compact, where a tombstone of its key ends it'
 
@@ -28,6 +30,7 @@ export function checkTimes(
     if (time.kind === 'cron' && !log.cleanupCompact) {
       recordErrors.push({ batchIndex, message: NOT_CANCELLABLE })
     }
+    if (recordErrors.length >= MAX_RECORD_ERRORS) break
     batchIndex++
   }
   const [first] = recordErrors

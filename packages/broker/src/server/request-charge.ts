@@ -1,5 +1,5 @@
 // What a request costs its client when there are quotas: the time of the event loop, and the bytes of a
-// Produce. Fetch counts its own, as it knows them before the response is made.
+// Produce. Fetch and ShareFetch count their own, as they know them before the response is made.
 
 import { type FetchRequest, fetchApi, produceApi } from '@weir/protocol'
 import { NODE_TYPE } from '../access/requester.ts'

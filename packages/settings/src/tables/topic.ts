@@ -65,5 +65,5 @@ export const topicRows = [
   list('weir.retention.until.consumed', '', {}, 'Groups of any kind: records are deleted when all of them have passed them, or by retention.ms and retention.bytes.'),
   boolean('weir.retention.until.consumed.strict', false, {}, 'Keep records until the groups of weir.retention.until.consumed have passed them, whatever retention.ms and retention.bytes say.'),
   string('weir.schedule.to', '', { check: scheduleProblem }, 'The topic to which records of this one go when they are due: at the time in their header weir-deliver-at, after weir-delay-ms, by weir-cron, or at once. Retention does not delete records that wait.'),
-  long('weir.ttl.ms', -1, { min: -1, unit: 'ms' }, 'Share groups get no record that is older; the header weir-ttl-ms says it for one record. -1 for no limit.'),
+  long('weir.ttl.ms', -1, { min: -1, unit: 'ms' }, 'Share groups get no record that is older; the header weir-ttl-ms overrides it for one record. With -1 nothing expires and the header is ignored; with 9223372036854775807 only the header counts.'),
 ] as const

@@ -1,44 +1,36 @@
 // A queue of objects that are linked by themselves: no memory of its own for each.
 
-export class Chain<T extends { next: T | null }> {
+export class Chain<T extends { next: T | null; previous: T | null }> {
   first: T | null = null
   #last: T | null = null
 
   push(item: T): void {
-    item.next = null
-    if (this.#last === null) this.first = item
-    else this.#last.next = item
-    this.#last = item
+    this.#link(this.#last, item)
+    this.#link(item, null)
   }
 
   unshift(item: T): void {
-    item.next = this.first
-    this.first = item
-    this.#last ??= item
+    this.#link(item, this.first)
+    this.#link(null, item)
   }
 
   shift(): T | null {
     const item = this.first
-    if (item === null) return null
-    this.first = item.next
-    if (this.first === null) this.#last = null
-    item.next = null
+    if (item !== null) this.remove(item)
     return item
   }
 
-  /** Walks from the front. */
+  /** The item has to be in this chain. */
   remove(item: T): void {
-    let before: T | null = null
-    for (let each = this.first; each !== null; each = each.next) {
-      if (each !== item) {
-        before = each
-        continue
-      }
-      if (before === null) this.first = item.next
-      else before.next = item.next
-      if (this.#last === item) this.#last = before
-      item.next = null
-      return
-    }
+    this.#link(item.previous, item.next)
+    item.previous = null
+    item.next = null
+  }
+
+  #link(before: T | null, after: T | null): void {
+    if (before === null) this.first = after
+    else before.next = after
+    if (after === null) this.#last = before
+    else after.previous = before
   }
 }

@@ -28,8 +28,10 @@ const MAX_PAYLOAD_BYTES = 256 * 1024 * 1024
 /**
  * With more ranges than this the group is led back to the order of the log: what is settled far ahead of the
  * first waiting record has to be remembered.
+ *
+ * @limit Queues | Separate ranges of settled and waiting records in one partition of a fair, ordered or prioritized queue | ranges | The oldest records are delivered first until there are fewer.
  */
-const MAX_RANGES = 200_000
+export const MAX_RANGES = 200_000
 
 const NO_TRAITS: RecordTraits = { key: NOBODY, tenant: NOBODY, priority: 0 }
 

@@ -3,11 +3,12 @@
 //
 // A record is added once, in the order of the log; it is picked, and then returned or done. Lists exist only
 // for tenants whose records wait and for keys that are busy, so that a million waiting records cost an entry
-// each. Everything but `oldest` takes the same time however many records wait.
+// each. `pick` takes the same time however many records wait, `pickOldest` the logarithm of the number of tenants.
 
 import { Chain } from './chain.ts'
 import type { ChoiceRules } from './choice-rules.ts'
 import { type EntryList, EntryPool, NONE } from './entry-pool.ts'
+import { NOT_IN_HEAP, OffsetHeap } from './offset-heap.ts'
 import { MAX_PRIORITY, NOBODY, type RecordTraits } from './record-traits.ts'
 
 export interface TenantRecords {
@@ -30,6 +31,7 @@ interface Lane extends EntryList {
   /** Whether it stands in a line: its first record may be picked. */
   isReady: boolean
   next: Lane | null
+  previous: Lane | null
 }
 
 /** The waiting records of one tenant with one priority. */
@@ -40,6 +42,8 @@ interface Line extends EntryList {
   /** Whether it takes turns. Not while the tenant holds as many records as it may. */
   isListed: boolean
   next: Line | null
+  previous: Line | null
+  heapIndex: number
 }
 
 /** The lines of one priority. */
@@ -59,6 +63,9 @@ export class RecordQueue {
   readonly #heldCounts = new Map<number, number>()
   /** A key's records may stand in several lines: they have to be put in order when they are added. */
   readonly #hasScatteredKeys: boolean
+  readonly #paused: ReadonlySet<number>
+  /** The listed lines by their first offset. It is made by the first `pickOldest`, which most queues never need. */
+  #byAge: OffsetHeap<Line> | null = null
   #heldCount = 0
   #pickCount = 0
   #lowerPriority = 0
@@ -68,6 +75,7 @@ export class RecordQueue {
 
   constructor(rules: ChoiceRules) {
     this.#rules = rules
+    this.#paused = new Set(rules.pausedTenants)
     const isScattered = rules.tenant.kind === 'header' || rules.priorityHeader !== null
     this.#hasScatteredKeys = rules.isOrderedByKey && isScattered
     this.#levels = Array.from({ length: MAX_PRIORITY + 1 }, () => ({
@@ -118,9 +126,9 @@ export class RecordQueue {
    */
   pick(isWanted: (offset: number) => boolean = () => true): number | null {
     for (;;) {
-      const line = this.#nextLevel()?.turns.shift() ?? null
+      const line = this.#nextLevel()?.turns.first ?? null
       if (line === null) return null
-      line.isListed = false
+      this.#unlist(line)
       // It is listed again when the tenant holds less.
       if (this.#isFull(line.tenant)) continue
       const entry = this.#take(line)
@@ -144,31 +152,34 @@ export class RecordQueue {
     this.#owedLevel = line.level
   }
 
-  /** Like `pick`, for the record that waits longest; looks at all tenants. */
+  /** Like `pick`, for the record that waits longest. */
   pickOldest(): number | null {
-    for (;;) {
-      let oldest: Line | null = null
-      let oldestOffset = Number.POSITIVE_INFINITY
-      for (const { turns } of this.#levels) {
-        for (let line = turns.first; line !== null; line = line.next) {
-          const offset = this.#firstOffsetOf(line)
-          if (offset >= oldestOffset || this.#isFull(line.tenant)) continue
-          oldest = line
-          oldestOffset = offset
-        }
-      }
-      if (oldest === null) return null
-      oldest.level.turns.remove(oldest)
-      oldest.isListed = false
-      const offset = this.#pickFrom(oldest, this.#take(oldest))
+    this.#byAge ??= this.#sortByAge()
+    for (let line = this.#byAge.first; line !== null; line = this.#byAge.first) {
+      this.#unlist(line)
+      if (this.#isFull(line.tenant)) continue
+      const offset = this.#pickFrom(line, this.#take(line))
       if (offset !== null) return offset
     }
+    return null
+  }
+
+  #sortByAge(): OffsetHeap<Line> {
+    const heap = new OffsetHeap<Line>()
+    for (const { turns } of this.#levels) {
+      for (let line = turns.first; line !== null; line = line.next) {
+        heap.set(line, this.#firstOffsetOf(line))
+      }
+    }
+    return heap
   }
 
   #firstOffsetOf({ head, lanes }: Line): number {
-    const first = lanes.first?.head ?? NONE
-    const offsets = [head, first].filter(entry => entry !== NONE)
-    return Math.min(...offsets.map(entry => this.#pool.offsetOf(entry)))
+    return Math.min(this.#offsetOf(head), this.#offsetOf(lanes.first?.head ?? NONE))
+  }
+
+  #offsetOf(entry: number): number {
+    return entry === NONE ? Number.POSITIVE_INFINITY : this.#pool.offsetOf(entry)
   }
 
   /** Null if all records of the line wait for others of their keys. */
@@ -309,14 +320,22 @@ export class RecordQueue {
   }
 
   #isFull(tenant: number): boolean {
-    const { maxHeldPerTenant, pausedTenants } = this.#rules
-    return pausedTenants.includes(tenant) || (this.#heldCounts.get(tenant) ?? 0) >= maxHeldPerTenant
+    const heldCount = this.#heldCounts.get(tenant) ?? 0
+    return this.#paused.has(tenant) || heldCount >= this.#rules.maxHeldPerTenant
   }
 
   #laneOf(key: number): Lane {
     const known = this.#lanes.get(key)
     if (known !== undefined) return known
-    const lane = { key, underWayCount: 0, isReady: false, head: NONE, tail: NONE, next: null }
+    const lane = {
+      key,
+      underWayCount: 0,
+      isReady: false,
+      head: NONE,
+      tail: NONE,
+      next: null,
+      previous: null,
+    }
     this.#lanes.set(key, lane)
     return lane
   }
@@ -340,12 +359,30 @@ export class RecordQueue {
     const known = level.lines.get(tenant)
     if (known !== undefined) return known
     const lanes = new Chain<Lane>()
-    const line = { tenant, level, lanes, isListed: false, head: NONE, tail: NONE, next: null }
+    const line = {
+      tenant,
+      level,
+      lanes,
+      isListed: false,
+      head: NONE,
+      tail: NONE,
+      next: null,
+      previous: null,
+      heapIndex: NOT_IN_HEAP,
+    }
     level.lines.set(tenant, line)
     return line
   }
 
+  #unlist(line: Line): void {
+    line.level.turns.remove(line)
+    line.isListed = false
+    this.#byAge?.delete(line)
+  }
+
+  /** Called after each change of the line's records. */
   #list(line: Line): void {
+    this.#byAge?.set(line, this.#firstOffsetOf(line))
     if (line.isListed) return
     line.isListed = true
     if (this.#isTurnKept) line.level.turns.unshift(line)

@@ -3,8 +3,8 @@
 import { type CivilDate, dateOfDays, daysOfDate } from '@weir/core'
 
 export const MINUTE_MS = 60_000
-const HOUR_MS = 60 * MINUTE_MS
-const DAY_MS = 24 * HOUR_MS
+export const HOUR_MS = 60 * MINUTE_MS
+export const DAY_MS = 24 * HOUR_MS
 
 /** A time as a wall clock shows it. */
 export interface CivilTime extends CivilDate {
@@ -60,57 +60,4 @@ export function parseIsoTime(text: string): number | null {
   const offsetMs = (Number(hours) * 60 + Number(minutes)) * MINUTE_MS * (sign === '-' ? -1 : 1)
   const fractionMs = Math.trunc(Number(`0.${fraction || '0'}`) * 1000)
   return ms - offsetMs + Number(second) * 1000 + fractionMs
-}
-
-/** How far the clocks of a time zone are ahead of UTC. */
-export class TimeZone {
-  readonly #format: Intl.DateTimeFormat | null
-
-  private constructor(format: Intl.DateTimeFormat | null) {
-    this.#format = format
-  }
-
-  static readonly utc = new TimeZone(null)
-
-  /** Null if nobody knows the zone. */
-  static named(name: string): TimeZone | null {
-    try {
-      const parts = { year: 'numeric', month: 'numeric', day: 'numeric' } as const
-      const time = { hour: 'numeric', minute: 'numeric', hourCycle: 'h23' } as const
-      return new TimeZone(
-        new Intl.DateTimeFormat('en-US', { timeZone: name, era: 'short', ...parts, ...time }),
-      )
-    } catch {
-      // A RangeError: the name is wrong.
-      return null
-    }
-  }
-
-  /** What a clock there shows. */
-  timeAt(ms: number): CivilTime {
-    if (this.#format === null) return civilTimeOf(ms)
-    const numbers = new Map<string, number>()
-    for (const { type, value } of this.#format.formatToParts(ms)) numbers.set(type, Number(value))
-    const read = (name: string) => numbers.get(name) ?? 0
-    return {
-      year: read('year'),
-      month: read('month'),
-      day: read('day'),
-      hour: read('hour'),
-      minute: read('minute'),
-    }
-  }
-
-  /**
-   * When a clock there shows the time: the first of two moments when clocks are set back, and as much later as
-   * they jump when they are set forward.
-   */
-  msAt(time: CivilTime): number {
-    const asUtcMs = utcMs(time)
-    const aheadMs = (ms: number) => utcMs(this.timeAt(ms)) - Math.floor(ms / MINUTE_MS) * MINUTE_MS
-    const early = asUtcMs - aheadMs(asUtcMs - DAY_MS)
-    if (aheadMs(early) === asUtcMs - early) return early
-    const late = asUtcMs - aheadMs(asUtcMs + DAY_MS)
-    return aheadMs(late) === asUtcMs - late ? late : early
-  }
 }

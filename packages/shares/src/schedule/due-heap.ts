@@ -53,6 +53,16 @@ export class DueHeap {
     return first
   }
 
+  /** Removes the records with these offsets. */
+  remove(offsets: ReadonlySet<number>): void {
+    const count = this.size
+    this.size = 0
+    // The new heap grows in the front of the arrays, and never reaches a record that is still to be read.
+    for (let at = 0; at < count; at++) {
+      if (!offsets.has(this.#offsetAt(at))) this.push(this.#dueAt(at), this.#offsetAt(at))
+    }
+  }
+
   /** Infinity if it is empty. */
   get lowestOffset(): number {
     let lowest = Number.POSITIVE_INFINITY

@@ -1,8 +1,9 @@
 // When a record of a topic with weir.schedule.to is due, from its headers.
 
 import type { RecordHeader } from '@weir/protocol'
-import { parseIsoTime, TimeZone } from './civil-time.ts'
+import { parseIsoTime } from './civil-time.ts'
 import { Cron } from './cron.ts'
+import { TimeZone } from './time-zone.ts'
 
 const DELIVER_AT = 'weir-deliver-at'
 const DELAY_MS = 'weir-delay-ms'
@@ -28,21 +29,23 @@ export function recordTimeOf(headers: readonly RecordHeader[], appendedMs: numbe
   if (at !== undefined) {
     const dueMs = /^\d{1,15}$/.test(at) ? Number(at) : parseIsoTime(at)
     if (dueMs !== null) return { kind: 'once', dueMs }
-    return invalid(`${DELIVER_AT} '${at}' is neither ms since 1970 nor ISO 8601 with an offset`)
+    return invalid(
+      `${DELIVER_AT} ${quoted(at)} is neither ms since 1970 nor ISO 8601 with an offset`,
+    )
   }
   const delay = texts.get(DELAY_MS)
   if (delay !== undefined) {
     if (/^\d{1,15}$/.test(delay)) return { kind: 'once', dueMs: appendedMs + Number(delay) }
-    return invalid(`${DELAY_MS} '${delay}' is not a number of milliseconds`)
+    return invalid(`${DELAY_MS} ${quoted(delay)} is not a number of milliseconds`)
   }
   const text = texts.get(CRON)
   if (text === undefined) return { kind: 'once', dueMs: appendedMs }
   const zoneName = texts.get(TIME_ZONE)
   const zone = zoneName === undefined ? TimeZone.utc : TimeZone.named(zoneName)
-  if (zone === null) return invalid(`${TIME_ZONE} '${zoneName}' is not known`)
+  if (zone === null) return invalid(`${TIME_ZONE} ${quoted(zoneName ?? '')} is not known`)
   const cron = Cron.parse(text, zone)
-  if (cron?.nextAfter(appendedMs) == null) {
-    return invalid(`${CRON} '${text}' is not a time of five fields that ever comes`)
+  if (cron === null || !cron.isPossible) {
+    return invalid(`${CRON} ${quoted(text)} is not a time of five fields that ever comes`)
   }
   return { kind: 'cron', cron }
 }
@@ -78,4 +81,10 @@ export function plainTimeOf(
 
 function invalid(message: string): RecordTime {
   return { kind: 'invalid', message }
+}
+
+const MAX_QUOTED_CHARS = 100
+
+function quoted(text: string): string {
+  return text.length > MAX_QUOTED_CHARS ? `'${text.slice(0, MAX_QUOTED_CHARS)}...'` : `'${text}'`
 }

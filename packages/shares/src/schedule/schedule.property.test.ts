@@ -8,11 +8,12 @@ import {
   RecordWalker,
 } from '@weir/protocol'
 import t from 'tap'
-import { parseIsoTime, TimeZone } from './civil-time.ts'
+import { parseIsoTime } from './civil-time.ts'
 import { Cron } from './cron.ts'
 import { plainTimeOf, recordTimeOf } from './record-time.ts'
 import { lowestRefused, type RefusedRecords, withRefused } from './refused-records.ts'
 import { Schedule, type ScheduledRecord, type ScheduleProgress } from './schedule.ts'
+import { TimeZone } from './time-zone.ts'
 
 const SEEDS = 300
 const STEPS = 120
@@ -109,7 +110,7 @@ t.test(
     t.same([schedule.isReplaced(0), schedule.isReplaced(1)], [true, false])
     schedule.add({ ...record, offset: 2, isCancellation: true })
     t.equal(schedule.isReplaced(1), true)
-    t.equal(schedule.size, 2, 'the cancellation itself does not wait')
+    t.equal(schedule.size, 0, 'nothing waits')
   },
 )
 
@@ -151,7 +152,7 @@ t.test('cron expressions', async t => {
   const night = Cron.parse('30 2 * * *', TimeZone.named('Europe/Berlin') ?? TimeZone.utc)
   t.equal(
     night?.nextAfter(at('2026-03-28T12:00Z')),
-    at('2026-03-29T01:30Z'),
+    at('2026-03-29T01:00Z'),
     'a time that is skipped',
   )
 })
@@ -209,4 +210,23 @@ t.test('refused records are kept for a week, and not for two', async t => {
   const lowest = lowestRefused(refused, 39 * dayMs)
   t.ok(lowest <= 39 - 7 && lowest >= 39 - 14, `day ${lowest}`)
   t.equal(lowestRefused(refused, 60 * dayMs), Number.POSITIVE_INFINITY)
+})
+
+t.test('records that were moved or replaced are neither counted nor kept', async t => {
+  const schedule = new Schedule()
+  const record = { key: 'k', isCancellation: false, dueMs: 50, cron: null }
+  schedule.add({ ...record, offset: 0 })
+  schedule.replay({ dueMs: 60, offset: 0, endOffset: 1 })
+  for (let offset = 2; offset < 10_000; offset++) {
+    schedule.add({ ...record, offset, key: `k${offset % 3 || ''}`, dueMs: 20_000 - offset })
+  }
+  t.equal(schedule.size, 3)
+  t.ok(schedule.lowestOffset > 8000, 'the log can be trimmed')
+  const taken = schedule.take(20_000, 10_000)
+  t.same(
+    taken.filter(offset => !schedule.isReplaced(offset)),
+    [9999, 9998, 9997],
+  )
+  schedule.settle(taken.length, 20_000)
+  t.equal(schedule.size, 0)
 })

@@ -28,6 +28,8 @@ export interface ScheduledRecord {
 }
 
 const NOTHING_MOVED: ScheduleProgress = { dueMs: 0, offset: -1, endOffset: 0 }
+/** Replaced records are dropped before their time when they are this many, and more than the others. */
+const MIN_DROPPED_AT_ONCE = 1024
 
 export class Schedule {
   readonly #waiting = new DueHeap()
@@ -36,6 +38,7 @@ export class Schedule {
   readonly #crons = new Map<number, Cron>()
   /** The newest record of each key, as long as it waits. */
   readonly #newestByKey = new Map<string, number>()
+  readonly #keysByOffset = new Map<number, string>()
   /** Waiting records whose place a newer one has taken. */
   readonly #replaced = new Set<number>()
   #progress = NOTHING_MOVED
@@ -43,9 +46,9 @@ export class Schedule {
   #endOffset = 0
   #taken: { readonly late: readonly DueRecord[]; readonly due: readonly DueRecord[] } | null = null
 
-  /** Records that wait for their time, with those that a newer one has replaced. */
+  /** Records that wait for their time, without those that were replaced or cancelled. */
   get size(): number {
-    return this.#waiting.size + this.#late.length
+    return this.#waiting.size + this.#late.length - this.#replaced.size
   }
 
   /** When the next record is due; Infinity if none waits. */
@@ -76,9 +79,20 @@ export class Schedule {
 
   #replace(key: string, offset: number, isCancellation: boolean): void {
     const older = this.#newestByKey.get(key)
-    if (older !== undefined) this.#replaced.add(older)
-    if (isCancellation) this.#newestByKey.delete(key)
-    else this.#newestByKey.set(key, offset)
+    if (older !== undefined) {
+      this.#forget(older)
+      this.#replaced.add(older)
+      if (this.#replaced.size > Math.max(MIN_DROPPED_AT_ONCE, this.size)) this.#dropReplaced()
+    }
+    if (isCancellation) return
+    this.#newestByKey.set(key, offset)
+    this.#keysByOffset.set(offset, key)
+  }
+
+  #dropReplaced(): void {
+    this.#waiting.remove(this.#replaced)
+    this.#late = this.#late.filter(each => !this.#replaced.has(each.offset))
+    this.#replaced.clear()
   }
 
   /** Whether a newer record of its key has taken the place of this one. */
@@ -86,11 +100,13 @@ export class Schedule {
     return this.#replaced.has(offset)
   }
 
-  /** The record was moved, or dropped: nothing is remembered of it, unless it repeats. */
-  left(offset: number, key: string | null): void {
+  #forget(offset: number): void {
     this.#replaced.delete(offset)
-    if (key === null || this.#crons.has(offset)) return
-    if (this.#newestByKey.get(key) === offset) this.#newestByKey.delete(key)
+    this.#crons.delete(offset)
+    const key = this.#keysByOffset.get(offset)
+    if (key === undefined) return
+    this.#keysByOffset.delete(offset)
+    this.#newestByKey.delete(key)
   }
 
   /** The record does not repeat any more. */
@@ -114,9 +130,11 @@ export class Schedule {
     for (const { offset } of done) this.#repeat(offset, progress.dueMs)
   }
 
+  /** The record was moved, or dropped: nothing is remembered of it, unless it repeats. */
   #repeat(offset: number, afterMs: number): void {
     const nextMs = this.#crons.get(offset)?.nextAfter(afterMs) ?? null
-    if (nextMs !== null) this.#waiting.push(nextMs, offset)
+    if (nextMs === null) this.#forget(offset)
+    else this.#waiting.push(nextMs, offset)
   }
 
   /** The next records to move, at most `maxCount`. Then `settle` has to say how many of them are. */

@@ -6,11 +6,13 @@ import {
   KafkaError,
   records,
 } from '@weir/protocol'
+import { Schedule } from '@weir/shares'
 import t from 'tap'
 import { appendDamaged, batchOf, DataPlane } from '../../testing/data-plane.ts'
 import type { BrokerCalls } from '../broker-calls.ts'
 import { TopicAppender } from '../topic-appender.ts'
 import { ScheduleRunner } from './schedule-runner.ts'
+import { addSpan } from './scheduled-records.ts'
 
 type Append = TopicAppender['append']
 
@@ -174,3 +176,24 @@ t.test('a record gets the checks of its target, also where its leader is the sam
   t.equal(await append('plain', 'large'.repeat(1000)), 'MESSAGE_TOO_LARGE')
   t.equal(await append('compacted', 'without a key'), 'INVALID_RECORD')
 })
+
+t.test(
+  'a batch of cron records is taken in over many turns, and long keys are not kept',
+  async t => {
+    const headers = [{ key: 'weir-cron', value: '0 9 * * *' }]
+    const keyOf = (index: number) => `${'k'.repeat(1000)}${index % 1500}`
+    const made = Array.from({ length: 2000 }, (_, index) => {
+      return { timestamp: 0, key: keyOf(index), value: 'v', headers }
+    })
+    const schedule = new Schedule()
+    const add = t.capture(schedule, 'add', schedule.add)
+    const counts: number[] = []
+    for (const _ of addSpan(schedule, { chunk: buildRecordBatch(made), position: 0 }, true)) {
+      const calls = add()
+      counts.push(calls.length)
+      t.ok(calls.every(({ args }) => (args[0].key?.length ?? 0) <= 44))
+    }
+    t.ok(Math.max(...counts) <= 200, `${Math.max(...counts)} records in a turn`)
+    t.equal(schedule.size, 1500, 'equal keys replace each other, and only those')
+  },
+)

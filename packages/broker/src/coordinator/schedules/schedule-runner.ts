@@ -34,7 +34,7 @@ import {
   WaitingRecords,
 } from './moved-records.ts'
 import { ScheduleRetention, TRIM_INTERVAL_MS } from './schedule-retention.ts'
-import { addSpan, keyTextOf } from './scheduled-records.ts'
+import { addSpan, CRON_WORK, WORK_PER_TURN } from './scheduled-records.ts'
 
 const SCAN_BYTES = 256 * 1024
 const MAX_MOVED_AT_ONCE = 500
@@ -58,12 +58,6 @@ export interface ScheduleRunnerParts {
   readonly onLost: () => void
 }
 
-/** A record that was taken, moved or not. */
-interface Collected {
-  readonly offset: number
-  readonly key: string | null
-}
-
 export class ScheduleRunner {
   readonly partition: Partition
   readonly leaderEpoch: number
@@ -80,6 +74,8 @@ export class ScheduleRunner {
   #hasArrived = false
   #producerId = -1
   readonly #sequences = new Map<number, number>()
+  /** The work since the last pause for others, as `addSpan` counts it. */
+  #work = 0
   #wake: (() => void) | null = null
 
   constructor(env: Env, parts: ScheduleRunnerParts) {
@@ -178,8 +174,11 @@ export class ScheduleRunner {
       if (outcome.kind === 'failed') throw new KafkaError(outcome.error, outcome.message)
       try {
         for (const span of spansOf(outcome)) {
-          if (span.isDeliverable) this.#add(span)
-          else this.#replay(span)
+          for (const work of span.isDeliverable ? this.#add(span) : [this.#replay(span)]) {
+            this.#work += work
+            if (this.#work >= WORK_PER_TURN) await this.#nextTurn()
+            if (this.isClosed) return
+          }
           this.#scannedOffset = span.lastOffset + 1
         }
       } finally {
@@ -191,31 +190,37 @@ export class ScheduleRunner {
         await this.#env.clock.sleep(RETRY_MS)
         return
       }
-      await new Promise<void>(resolve => this.#env.clock.soon(resolve))
+      await this.#nextTurn()
     }
   }
 
+  #nextTurn(): Promise<void> {
+    this.#work = 0
+    return new Promise(resolve => this.#env.clock.soon(resolve))
+  }
+
   /** Damage costs the records of one batch, and not those behind it. */
-  #add(span: BatchSpan): void {
+  *#add(span: BatchSpan): Generator<number> {
     try {
-      addSpan(this.#schedule, span, this.partition.config.log.cleanupCompact)
+      yield* addSpan(this.#schedule, span, this.partition.config.log.cleanupCompact)
     } catch (error) {
       if (!(error instanceof RecordsError)) throw error
       this.#retention.refuse(span.firstOffset, errorMessage(error))
     }
   }
 
-  /** Control records of earlier leaders. This one knows its own. */
-  #replay(span: BatchSpan): void {
+  /** Control records of earlier leaders. This one knows its own. Returns the work, as if all moved records repeated. */
+  #replay(span: BatchSpan): number {
     const { chunk, position, firstOffset } = span
     const isKnown = this.#last !== null && firstOffset <= this.#lastOffset
-    if (isKnown || !isControl(batchAttributes(chunk, position))) return
+    if (isKnown || !isControl(batchAttributes(chunk, position))) return 0
     const progress = decodeProgress(chunk, position)
-    if (progress === null) return
+    if (progress === null) return 0
     this.#schedule.replay(progress)
     this.#retention.refused = progress.refused ?? []
     this.#last = progress
     this.#lastOffset = firstOffset
+    return CRON_WORK * progress.batches.reduce((sum, { offsets }) => sum + offsets.length, 0)
   }
 
   /** False if nothing was due. */
@@ -235,15 +240,14 @@ export class ScheduleRunner {
     if (this.#producerId < 0) this.#producerId = await this.#newProducerId()
     const taken = this.#schedule.take(nowMs, MAX_MOVED_AT_ONCE)
     const groups: Groups = new Map()
-    let collected: Collected[] = []
+    let count = 0
     try {
-      collected = await this.#collectAll(taken, target, groups)
+      count = await this.#collectAll(taken, target, groups)
     } catch (error) {
       this.#schedule.settle(0, nowMs)
       throw error
     }
-    const progress = this.#schedule.settle(collected.length, nowMs)
-    for (const { offset, key } of collected) this.#schedule.left(offset, key)
+    const progress = this.#schedule.settle(count, nowMs)
     if (groups.size === 0) return true
     const batches = [...groups].map(([partition, { records }]) => {
       const baseSequence = this.#sequences.get(partition) ?? 0
@@ -264,25 +268,24 @@ export class ScheduleRunner {
     }
   }
 
-  /** Puts the records into their groups, as far as these have room. */
+  /** Puts the records into their groups, as far as these have room. Returns how many are dealt with. */
   async #collectAll(
     offsets: readonly number[],
     target: ScheduleTarget,
     groups: Groups,
-  ): Promise<Collected[]> {
-    const collected: Collected[] = []
+  ): Promise<number> {
+    let count = 0
     const waiting = new WaitingRecords(this.partition)
     try {
       for (const offset of offsets) {
         const record = await waiting.read(offset)
         if (!this.#collect(offset, record, target, groups)) break
-        const key = record?.key ?? null
-        collected.push({ offset, key: key === null ? null : keyTextOf(key) })
+        count++
       }
     } finally {
       waiting.close()
     }
-    return collected
+    return count
   }
 
   /** False if the record has to wait for the next batch. */
@@ -373,7 +376,7 @@ export class ScheduleRunner {
     const groups: Groups = new Map()
     const { partition, offsets } = first
     const half = offsets.slice(0, Math.ceil(offsets.length / 2))
-    const { length: count } = await this.#collectAll(half, target, groups)
+    const count = await this.#collectAll(half, target, groups)
     // Each part has a producer id of its own: the next leader sends all of them at once.
     const baseSequence = 0
     const producerId = await this.#newProducerId()

@@ -148,3 +148,21 @@ function produceOf(value: string | Buffer) {
   const topicData = [{ name: 't', partitionData: [{ index: 0, records }] }]
   return { transactionalId: null, acks: -1, timeoutMs: 1000, topicData }
 }
+
+t.test('the records of a share fetch count for consumer_byte_rate', async t => {
+  const { node, client, fetch } = await startMember()
+  const changes = [{ key: 'consumer_byte_rate', value: 1000 }]
+  const alteration = { entity: [{ type: 'client-id', name: 'wire-client' }], changes }
+  const { controller } = node.node.services
+  await node.complete(controller.submit(active => active.quotas.alter([alteration], false)))
+  const asked = client.request(shareFetchApi, 2, fetch)
+  await node.sim.run({ forMs: 1000 })
+  const producer = await node.connect('other')
+  await node.complete(producer.request(produceApi, 9, produceOf('x'.repeat(30_000))))
+  const { throttleTimeMs } = await node.complete(asked)
+  t.ok(throttleTimeMs > 10_000, `told to pause for ${throttleTimeMs} ms`)
+  const startMs = node.sim.nowMs
+  const next = { ...fetch, maxWaitMs: 0, shareSessionEpoch: 1 }
+  await node.complete(client.request(shareFetchApi, 2, next))
+  t.ok(node.sim.nowMs - startMs >= throttleTimeMs - 1, 'the next request waits that long')
+})

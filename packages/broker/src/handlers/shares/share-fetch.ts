@@ -110,7 +110,14 @@ async function serve(
   const isFirst = request.shareSessionEpoch === FIRST_EPOCH
   const told = isFirst ? [...untold(topics, fetched), ...fetched] : fetched
   const result = { groupId: session.groupId, acknowledged, fetched: told }
+  context.throttle(services.quotas.use(context, 'consumer_byte_rate', bytesOf(fetched)))
   context.respond(buildShareFetchResponse(services, context, result), () => read?.release())
+}
+
+function bytesOf(fetched: readonly FetchedPartition[]): number {
+  let bytes = 0
+  for (const { records } of fetched) for (const chunk of records) bytes += chunk.length
+  return bytes
 }
 
 /** The first response of a session has all partitions, as in Kafka, later ones those with news. */
