@@ -15,8 +15,8 @@ import net from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
-import { Cluster, createTopics, Producer, parseAddresses } from '@weir/client'
-import { createNodeEnv } from '@weir/core/node'
+import { Cluster, createTopics, Producer, parseAddresses } from '../packages/client/dist/index.js'
+import { createNodeEnv } from '../packages/core/dist/node/index.js'
 import { ClusterControl } from '../scripts/cluster-control.mjs'
 
 const MAX_RESIDENT_MB = 500
@@ -78,7 +78,8 @@ async function measure({ settings = [], prepare, run }) {
     const pid = control.pid(1)
     cluster = clientOf(bootstrap, 'bad-input')
     const createTopic = async (name, options = {}) => {
-      const [{ error }] = await createTopics(cluster, [{ name, partitions: 1, ...options }])
+      const topic = { name, partitionCount: 1, replicationFactor: 1, ...options }
+      const [{ error }] = await createTopics(cluster, [topic])
       if (error) throw error
     }
     const url = `http://127.0.0.1:${control.httpPort(1)}`
