@@ -4,6 +4,7 @@
 // Invariant: nothing else in this package uses `process`, except the entry point of the drop-in
 // tools.
 import type { Readable, Writable } from 'node:stream'
+import { TerminalText } from './output/terminal-text.ts'
 
 export interface CliIo {
   readonly stdin: Readable
@@ -32,6 +33,11 @@ export interface Output {
    * little may ignore it.
    */
   write(data: string | Uint8Array): Promise<void> | undefined
+  /**
+   * Prepares a control sequence of the command for `write`. At a terminal, all other control
+   * characters are shown as escapes.
+   */
+  control?(sequence: string): string
   readonly isTerminal: boolean
   /** Whether to use colours: on a terminal, unless NO_COLOR or TERM=dumb is set. */
   readonly hasColors: boolean
@@ -39,13 +45,15 @@ export interface Output {
   readonly columns: number
 }
 
-class StreamOutput implements Output {
+export class StreamOutput implements Output {
   readonly #stream: Writable & { columns?: number; isTTY?: boolean }
   readonly hasColors: boolean
+  readonly #terminal: TerminalText | null
   #drained: Promise<void> | undefined
 
   constructor(stream: Writable & { isTTY?: boolean }, env: CliIo['env']) {
     this.#stream = stream
+    this.#terminal = this.isTerminal ? new TerminalText() : null
     const refused = (env['NO_COLOR'] ?? '') !== '' || env['TERM'] === 'dumb'
     const forced = (env['FORCE_COLOR'] ?? '') !== '' && env['FORCE_COLOR'] !== '0'
     this.hasColors = forced || (this.isTerminal && !refused)
@@ -59,8 +67,12 @@ class StreamOutput implements Output {
     return this.#stream.columns ?? Number.POSITIVE_INFINITY
   }
 
+  control(sequence: string): string {
+    return this.#terminal?.own(sequence) ?? sequence
+  }
+
   write(data: string | Uint8Array): Promise<void> | undefined {
-    if (this.#stream.write(data)) return undefined
+    if (this.#stream.write(this.#terminal?.render(data) ?? data)) return undefined
     // One for all who write meanwhile: many do not wait for it.
     this.#drained ??= new Promise(resolve => {
       const finish = (): void => {

@@ -1,11 +1,14 @@
 // Reads standard input as lines of text while it arrives. It supports the same encodings and byte
 // order marks as readTextFile.
 import { isUtf8 } from 'node:buffer'
+import { getHeapStatistics } from 'node:v8'
 import { detectEncoding, noUtf8 } from '@weir/core'
 import { CommandError } from './errors.ts'
 import type { CliIo } from './io.ts'
 
-const MAX_LINE_BYTES = 256 * 1024 * 1024
+/** @limit Command line | A line of standard input | bytes | The command fails and names the line. With a heap below 2 GiB the limit is an eighth of the heap. */
+export const MAX_LINE_BYTES = 256 * 1024 * 1024
+const HEAP_SHARE = 8
 /**
  * Line ends as in Java's readLine. node:readline would also split at U+2028, which may occur in
  * JSON.
@@ -54,6 +57,10 @@ async function* toUtf8(stream: AsyncIterable<Buffer | string>): AsyncGenerator<B
 }
 
 async function* linesOf(stream: AsyncIterable<Buffer>): AsyncGenerator<string> {
+  const limit = Math.min(
+    MAX_LINE_BYTES,
+    Math.floor(getHeapStatistics().heap_size_limit / HEAP_SHARE),
+  )
   let waiting: Buffer[] = []
   let waitingBytes = 0
   let count = 0
@@ -69,8 +76,8 @@ async function* linesOf(stream: AsyncIterable<Buffer>): AsyncGenerator<string> {
     }
     waiting.push(chunk.subarray(end))
     waitingBytes += chunk.length - end
-    if (waitingBytes > MAX_LINE_BYTES) {
-      throw new CommandError(`line ${count + 1} is longer than ${MAX_LINE_BYTES} bytes`)
+    if (waitingBytes > limit) {
+      throw new CommandError(`line ${count + 1} is longer than ${limit} bytes`)
     }
   }
   if (waitingBytes > 0) yield* split(Buffer.concat(waiting), count)

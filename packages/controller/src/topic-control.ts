@@ -24,8 +24,9 @@ import {
 import { CLUSTER_METADATA_TOPIC, collisionKey, topicNameProblem } from './topic-names.ts'
 
 /** A request for more is refused, to keep the batch of one decision at a reasonable size. */
-const MAX_PARTITIONS_PER_REQUEST = 10_000
-const TOO_MANY_PARTITIONS = 'Excessively large number of partitions per request.'
+/** @limit Topics | New partitions in one request | partitions | The request fails with POLICY_VIOLATION. */
+export const MAX_PARTITIONS_PER_REQUEST = 10_000
+const TOO_MANY_PARTITIONS = `Excessively large number of partitions per request. The limit is ${MAX_PARTITIONS_PER_REQUEST.toLocaleString('en-US')}.`
 
 export interface TopicDefaults {
   readonly partitionCount: number

@@ -255,7 +255,8 @@ async function* inputLines(io: CliIo): AsyncGenerator<string> {
   yield* textLines(io)
 }
 
-const MAX_RECORD_BYTES = 1024 * 1024 * 1024
+/** @limit Command line | Standard input that is sent as one record | bytes | The command fails and names the limit. */
+export const MAX_RECORD_BYTES = 1024 * 1024 * 1024
 
 async function* wholeInput(io: CliIo): AsyncGenerator<Buffer> {
   const chunks: Buffer[] = []
@@ -263,7 +264,10 @@ async function* wholeInput(io: CliIo): AsyncGenerator<Buffer> {
   for await (const chunk of io.stdin) {
     const data = Buffer.from(chunk)
     bytes += data.length
-    if (bytes > MAX_RECORD_BYTES) throw new CommandError('the input is larger than any record')
+    if (bytes > MAX_RECORD_BYTES)
+      throw new CommandError(
+        `the input is larger than any record: the limit is ${MAX_RECORD_BYTES} bytes`,
+      )
     chunks.push(data)
   }
   yield Buffer.concat(chunks)

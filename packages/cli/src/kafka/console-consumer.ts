@@ -17,6 +17,7 @@ import { KafkaError } from '@weir/protocol'
 import { untilInterrupted } from '../interruption.ts'
 import { orOutage } from '../outage.ts'
 import { javaException } from './java-errors.ts'
+import { namePattern } from './name-pattern.ts'
 import {
   oneOf,
   type ParsedOptions,
@@ -26,13 +27,7 @@ import {
   usageError,
 } from './option-parser.ts'
 import { formatterProperties, recordFormatter } from './record-formatter.ts'
-import {
-  clientProperties,
-  isInternalTopic,
-  type KafkaTool,
-  namePattern,
-  type ToolContext,
-} from './tool.ts'
+import { clientProperties, isInternalTopic, type KafkaTool, type ToolContext } from './tool.ts'
 
 const POLL_MS = 500
 

@@ -1,7 +1,8 @@
 // kafka-consumer-perf-test
 import { GroupConsumer, listTopics } from '@weir/client'
+import { namePattern } from './name-pattern.ts'
 import { requireOptions, usageError } from './option-parser.ts'
-import { clientProperties, type KafkaTool, namePattern, type ToolContext } from './tool.ts'
+import { clientProperties, type KafkaTool, type ToolContext } from './tool.ts'
 
 const MIB = 1024 * 1024
 const POLL_MS = 100

@@ -1,8 +1,9 @@
 // kafka-get-offsets
 import { listOffsets, listTopics, type TopicPartition } from '@weir/client'
 import { javaException, javaMessage } from './java-errors.ts'
+import { namePattern } from './name-pattern.ts'
 import { requireOptions, ToolError } from './option-parser.ts'
-import { isInternalTopic, type KafkaTool, namePattern } from './tool.ts'
+import { isInternalTopic, type KafkaTool } from './tool.ts'
 
 const TIMES: ReadonlyMap<string, number> = new Map([
   ['latest', -1],

@@ -251,16 +251,6 @@ export function readProperties(path: string): Map<string, string> {
   return new Map(parseProperties(text).map(({ key, value }) => [key, value]))
 }
 
-/** A name pattern of the Java tools: regular expressions separated by commas. */
-export function namePattern(text: string): RegExp {
-  const cleaned = text.replaceAll(/["'\s]/g, '').replaceAll(',', '|')
-  try {
-    return new RegExp(`^(?:${cleaned})$`)
-  } catch {
-    throw new ToolError(`${text} is an invalid regex.`)
-  }
-}
-
 const INTERNAL_TOPICS = new Set([
   '__consumer_offsets',
   '__transaction_state',

@@ -15,8 +15,9 @@ import {
 } from '@weir/client'
 import { KafkaError } from '@weir/protocol'
 import { javaClass, javaMessage } from './java-errors.ts'
+import { namePattern } from './name-pattern.ts'
 import { refuseTogether, requireOptions, ToolError, usageError } from './option-parser.ts'
-import { isInternalTopic, type KafkaTool, namePattern, type ToolContext } from './tool.ts'
+import { isInternalTopic, type KafkaTool, type ToolContext } from './tool.ts'
 
 const LOGGER = 'org.apache.kafka.tools.TopicCommand'
 const ACTIONS = ['create', 'list', 'alter', 'describe', 'delete'] as const

@@ -16,7 +16,7 @@ import type { CliIo, Output } from '../../io.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { counted } from '../../output/counted.ts'
 import { printJson } from '../../output/json.ts'
-import { styled } from '../../output/style.ts'
+import { control, styled } from '../../output/style.ts'
 import { type Field, renderFields, renderTable } from '../../output/table.ts'
 import { formatDurationMs, parseDurationMs } from '../../values/duration.ts'
 import { formatAssignment } from './members.ts'
@@ -89,7 +89,7 @@ async function watch(
       const line = { time: new Date().toISOString(), groups: reports.map(toJson) }
       void io.stdout.write(`${JSON.stringify(line)}\n`)
     } else {
-      const clear = io.stdout.isTerminal ? '\u001b[H\u001b[2J' : ''
+      const clear = io.stdout.isTerminal ? control(io.stdout, '\u001b[H\u001b[2J') : ''
       const time = styled(io.stdout, 'dim', new Date().toLocaleTimeString())
       void io.stdout.write(`${clear}${time}\n${renderReports(io.stdout, reports)}\n`)
     }

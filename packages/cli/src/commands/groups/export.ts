@@ -26,7 +26,8 @@ export const exportGroupsCommand = defineCommand({
     csv: {
       type: 'boolean',
       default: false,
-      describe: 'Lines GROUP,TOPIC,PARTITION,OFFSET, as kafka-consumer-groups takes them',
+      describe:
+        'Lines GROUP,TOPIC,PARTITION,OFFSET, as kafka-consumer-groups takes them. Not for spreadsheets, which run a name such as =1+1 as a formula',
     },
   },
   examples: [

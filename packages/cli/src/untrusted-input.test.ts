@@ -1,0 +1,56 @@
+// Control characters at a terminal, files that are too large, and patterns that backtrack.
+import { truncateSync } from 'node:fs'
+import { join } from 'node:path'
+import { Writable } from 'node:stream'
+import t from 'tap'
+import { StreamOutput } from './io.ts'
+import { namePattern } from './kafka/name-pattern.ts'
+import { styled } from './output/style.ts'
+import { readText } from './read-text.ts'
+
+function outputTo(isTTY: boolean) {
+  const chunks: Buffer[] = []
+  const stream = new Writable({
+    write(chunk, _encoding, done) {
+      chunks.push(chunk)
+      done()
+    },
+  })
+  const output = new StreamOutput(Object.assign(stream, { isTTY }), {})
+  return { output, written: () => Buffer.concat(chunks) }
+}
+
+t.test('a terminal shows control characters, and a pipe gets the bytes', async t => {
+  const value = Buffer.from('\u001b]0;T\u0007\u001b[31m\u009b\rä\tb\r\n')
+  const terminal = outputTo(true)
+  const pipe = outputTo(false)
+  for (const { output } of [terminal, pipe]) {
+    await output.write(value.subarray(0, 15))
+    await output.write(value.subarray(15))
+  }
+  t.equal(String(terminal.written()), '\\x1b]0;T\\x07\\x1b[31m\\x9b\\x0dä\tb\r\n')
+  t.same(pipe.written(), value)
+})
+
+t.test("the command's own colours pass, and those of the data do not", async t => {
+  const { output, written } = outputTo(true)
+  await output.write(Buffer.from(styled(output, 'cyan', '\u001b[36mkey')))
+  t.equal(String(written()), '\u001b[36m\\x1b[36mkey\u001b[39m')
+})
+
+t.test('a file that is too large is refused with the limit', async t => {
+  const path = join(t.testdir({ 'large.json': '' }), 'large.json')
+  truncateSync(path, 300 * 1024 * 1024)
+  t.throws(() => readText(path), /larger than \d+ bytes/)
+})
+
+t.test('name patterns match whole names without backtracking', async t => {
+  t.notOk(namePattern('(a+)+b').test('a'.repeat(249)))
+  t.same(
+    ['a', 'bb', 'ab'].map(name => namePattern('a, b+').test(name)),
+    [true, true, false],
+  )
+  t.ok(namePattern('(?!a).*').test('b'))
+  t.throws(() => namePattern('(?=a)(a+)+b').test('a'.repeat(249)), /takes more than/)
+  t.throws(() => namePattern('('), /invalid regex/)
+})
