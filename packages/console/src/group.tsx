@@ -1,14 +1,15 @@
 // One group: is it behind, how long, does it catch up, and who reads what.
 
 import { useEffect, useState } from 'preact/hooks'
+import { call } from './api.ts'
 import { Chart } from './chart.tsx'
-import { ago, count, duration, plural, rate } from './format.ts'
+import { ago, count, duration, exactTime, plural, rate } from './format.ts'
 import { Loss } from './groups.tsx'
 import { useLive, usePolled } from './live.ts'
 import { MoveForm } from './move-form.tsx'
 import { go, Link, path } from './router.tsx'
 import { Text } from './text.tsx'
-import { Button, Freshness } from './ui.tsx'
+import { Button, Failure, Freshness } from './ui.tsx'
 
 interface GroupPartition {
   readonly topic: string
@@ -36,7 +37,10 @@ export interface Group {
   readonly caughtUpMs: number | null
   readonly topics: readonly string[]
   readonly partitions: readonly GroupPartition[]
+  readonly unknownPartitions?: readonly string[]
   readonly waitingMove: string | null
+  readonly waitingUntilMs?: number | null
+  readonly droppedMove?: string | null
   readonly lacks: { readonly move: string | null }
 }
 
@@ -46,12 +50,20 @@ interface History {
 }
 
 const HISTORY_MS = 5 * 60_000
-const BAD: ReadonlySet<string> = new Set(['falling behind', 'stalled', 'nobody reads'])
+const BAD: ReadonlySet<string> = new Set([
+  'falling behind',
+  'stalled',
+  'nobody reads',
+  'lag unknown',
+])
 
 /** The answer to "does it catch up?". */
 function sentence(group: Group): string {
   const { status, readsPerSecond, getsPerSecond, caughtUpMs, records } = group
   const pace = `It reads ${rate(readsPerSecond ?? 0)}/s and gets ${rate(getsPerSecond)}/s`
+  if (status === 'lag unknown') {
+    return `The lag of ${group.unknownPartitions?.join(', ')} is unknown, because no leader responds. The totals leave it out.`
+  }
   if (status === 'caught up') return records === 0 ? 'Everything is read.' : `${pace}: it keeps up.`
   if (status === 'nobody reads') {
     return `${plural(records, 'record')} wait and nobody reads them. Start a member of the group.`
@@ -94,6 +106,7 @@ export function GroupPage({ name }: { readonly name: string }) {
             <span class="muted">
               {' · '}
               {group.behindMs === 0 ? '' : `${duration(group.behindMs)} behind · `}
+              {group.status === 'lag unknown' ? 'at least ' : ''}
               {plural(group.records, 'record')} to read · {plural(group.members, 'member')}
             </span>
           </span>
@@ -108,9 +121,7 @@ export function GroupPage({ name }: { readonly name: string }) {
           <p class={BAD.has(group.status) ? 'note warn' : 'note'}>
             {sentence(group)} <Loss lossMs={group.lossMs} lost={group.lostRecords} />
           </p>
-          {group.waitingMove !== null && (
-            <p class="note">Waits until the last member has left: {group.waitingMove}.</p>
-          )}
+          <WaitingReset group={group} onChanged={() => live.reload()} />
           {history.data !== null && (
             <Chart
               title="Time behind in the last 24 h"
@@ -132,6 +143,40 @@ export function GroupPage({ name }: { readonly name: string }) {
         />
       )}
     </main>
+  )
+}
+
+function WaitingReset({
+  group,
+  onChanged,
+}: {
+  readonly group: Group
+  readonly onChanged: () => void
+}) {
+  const [error, setError] = useState<Error | null>(null)
+  const { waitingMove, waitingUntilMs = null, droppedMove = null } = group
+  if (waitingMove === null && droppedMove === null) return null
+  const cancel = () =>
+    void call('DELETE', `groups/${encodeURIComponent(group.name)}/offsets`, {}).then(
+      onChanged,
+      setError,
+    )
+  const until =
+    waitingUntilMs === null ? '' : ` until ${exactTime(waitingUntilMs, { withMs: false })}`
+  return (
+    <div class="note warn">
+      <div class="bar">
+        <span role="status">
+          {waitingMove === null
+            ? 'An offset reset was waiting when its node stopped, and it was not applied. Reset the offsets again if you still need it. Changes has the details.'
+            : `An offset reset waits${until} for the last member to leave (${waitingMove}).`}
+        </span>
+        <Button lack={group.lacks.move} onClick={cancel}>
+          {waitingMove === null ? 'Dismiss' : 'Cancel'}
+        </Button>
+      </div>
+      <Failure error={error} />
+    </div>
   )
 }
 

@@ -13,6 +13,7 @@ export interface GroupColumns {
   readonly type: readonly string[]
   readonly members: readonly number[]
   readonly records: readonly number[]
+  readonly unknownPartitions: readonly (readonly string[])[]
   readonly behindMs: readonly number[]
   readonly lostRecords: readonly number[]
   readonly lossMs: readonly (number | null)[]
@@ -102,6 +103,7 @@ export function GroupTable(props: {
                   <Behind ms={groups.behindMs[index] ?? 0} />
                 </td>
                 <td class="number" data-label="to read">
+                  {(groups.unknownPartitions[index]?.length ?? 0) > 0 ? 'at least ' : ''}
                   {count(groups.records[index] ?? 0)}
                 </td>
                 <td>{members === 0 ? <span class="muted">nobody reads</span> : members}</td>

@@ -2,7 +2,7 @@
 
 import { useEffect, useState } from 'preact/hooks'
 import { call } from './api.ts'
-import { exactTime, plural, size } from './format.ts'
+import { plural, size } from './format.ts'
 import type { GroupColumns } from './groups.tsx'
 import { useLive } from './live.ts'
 import { go, setQuery, usePlace } from './router.tsx'
@@ -13,7 +13,26 @@ import { Button, Dialog, Failure } from './ui.tsx'
 
 interface Effect {
   readonly deletedBytes: number
+  readonly deletedRecords: number
   readonly effects: readonly string[]
+}
+
+function warningsOf({ deletedBytes, deletedRecords, effects }: Effect): string[] {
+  const sentences = effects.map(text => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`)
+  if (deletedBytes === 0) return sentences
+  const deleted = `${plural(deletedRecords, 'record')} (${size(deletedBytes)})`
+  return [`The next retention check deletes ${deleted} permanently.`, ...sentences]
+}
+
+function Warnings({ effect, prefix = '' }: { readonly effect: Effect; readonly prefix?: string }) {
+  const warnings = warningsOf(effect)
+  if (warnings.length === 0) return null
+  return (
+    <p class="note warn" role="status">
+      {prefix}
+      {warnings.join(' ')}
+    </p>
+  )
 }
 
 export function Settings({
@@ -98,6 +117,13 @@ function SettingForm(props: {
     call<Effect>('PATCH', `topics/${encodeURIComponent(topic)}${dryRun ? '?dryRun=1' : ''}`, {
       settings: { [setting.name]: next },
     })
+  const [defaultEffect, setDefaultEffect] = useState<Effect | null>(null)
+  /** The first click only shows the warnings, if there are any. */
+  const backToDefault = async () => {
+    const preview = defaultEffect === null ? await change(null, true) : null
+    if (preview !== null && warningsOf(preview).length > 0) setDefaultEffect(preview)
+    else await apply(null)
+  }
   useEffect(() => {
     // What is said below is about another value.
     setEffect(null)
@@ -158,17 +184,13 @@ function SettingForm(props: {
             onInput={event => setValue(event.currentTarget.value)}
           />
         </label>
-        {effect !== null && effect.deletedBytes > 0 && (
-          <p class="note warn" role="status">
-            Deletes {size(effect.deletedBytes)} older than{' '}
-            {exactTime(Date.now() - Number(value), { withMs: false })}, soon and for good.
-          </p>
-        )}
+        {effect !== null && <Warnings effect={effect} />}
+        {defaultEffect !== null && <Warnings effect={defaultEffect} prefix="With the default: " />}
         <Failure error={error} />
         <footer>
           {!setting.isDefault && (
-            <button type="button" onClick={() => void apply(null)}>
-              Back to the default
+            <button type="button" onClick={() => void backToDefault().catch(setError)}>
+              {defaultEffect === null ? 'Back to the default' : 'Use the default anyway'}
             </button>
           )}
           <button type="submit" class="primary" disabled={effect === null}>

@@ -26,7 +26,7 @@ import { offsetForTimestamp, offsetOfMaxTimestamp } from './log-timestamps.ts'
 import { advanceLogStartOffset, truncateFullyAndStartAt, truncateTo } from './log-truncate.ts'
 import { windowBefore } from './log-window.ts'
 import { loadProducersSync } from './producer-files.ts'
-import { applyRetention, sizeOf } from './retention.ts'
+import { applyRetention, previewRetention, type RetentionRules, sizeOf } from './retention.ts'
 
 export class Log {
   readonly #state: LogState
@@ -97,10 +97,9 @@ export class Log {
     return this.#state.segments[0]?.firstTimestamp ?? -1
   }
 
-  /** Bytes of closed segments whose newest record is older than this. */
-  bytesBefore(timestamp: number): number {
-    const closed = this.#state.segments.slice(0, -1)
-    return closed.reduce((sum, each) => sum + (each.newestMs < timestamp ? each.bytes : 0), 0)
+  /** What retention would delete now under these rules. */
+  previewRetention(nowMs: number, rules: RetentionRules): ReturnType<typeof previewRetention> {
+    return previewRetention(this.#state, nowMs, rules)
   }
 
   /** About how many bytes have records of this time: those of a segment are spread over its time. */

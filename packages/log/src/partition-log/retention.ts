@@ -54,9 +54,33 @@ function lacksTime(segment: Segment): boolean {
   return segment.largestTimestamp < 0 && segment.writtenBytes > 0
 }
 
+export type RetentionRules = Pick<
+  LogState['config'],
+  'cleanupDelete' | 'retentionMs' | 'retentionBytes'
+>
+
+/** What `applyRetention` would delete now under these rules. `offsets` also counts markers and gaps. */
+export function previewRetention(
+  state: LogState,
+  nowMs: number,
+  rules: RetentionRules,
+): { readonly bytes: number; readonly offsets: number } {
+  const { startOffset } = state
+  const expired = state.segments.slice(0, countExpired(state, nowMs, rules))
+  const visible = expired.filter(segment => segment.endOffset > startOffset)
+  return {
+    bytes: sizeOf(visible),
+    offsets: (visible.at(-1)?.endOffset ?? startOffset) - startOffset,
+  }
+}
+
 /** The number of oldest segments that may be deleted now. */
-function countExpired(state: LogState, nowMs: number): number {
-  const { config, segments } = state
+function countExpired(
+  state: LogState,
+  nowMs: number,
+  config: RetentionRules = state.config,
+): number {
+  const { segments } = state
   let excessBytes = sizeOf(segments) - config.retentionBytes
   let count = 0
   for (const [index, segment] of segments.entries()) {

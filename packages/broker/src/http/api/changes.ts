@@ -33,6 +33,11 @@ export interface Undo {
   readonly body: unknown
 }
 
+export interface WaitingReset {
+  readonly group: string
+  readonly isWaiting: boolean
+}
+
 interface Change {
   readonly timeMs: number
   readonly user: string
@@ -43,6 +48,8 @@ interface Change {
   readonly undo: Undo | null
   /** The id of the change that this one has undone. */
   readonly undoes?: string | undefined
+  /** An offset reset of this group began or ceased to wait for its members to leave. */
+  readonly waitingReset?: WaitingReset | undefined
   /** Dead letters that were sent back, as `partition:offset`. */
   readonly redriven?: {
     readonly topic: string
@@ -68,7 +75,11 @@ function asNode(call: ApiCall): ApiCall {
 }
 
 /** Never rejects: a change that is done is not undone for want of a journal. */
-export async function noteChange(call: ApiCall, refusal: unknown = null): Promise<void> {
+export async function noteChange(
+  call: ApiCall,
+  refusal: unknown = null,
+  waitingReset?: WaitingReset,
+): Promise<void> {
   const { noted } = call
   if (noted === null || call.isDryRun) return
   const change: Change = {
@@ -79,6 +90,7 @@ export async function noteChange(call: ApiCall, refusal: unknown = null): Promis
     refusal: refusal === null ? null : errorMessage(refusal),
     undo: refusal === null ? noted.undo : null,
     undoes: call.query.get(UNDOES),
+    waitingReset,
   }
   await write(call, change)
 }
@@ -117,6 +129,14 @@ export async function redrivenOf(call: ApiCall, topic: string): Promise<Set<stri
     for (const each of redriven.letters) letters.add(each)
   }
   return letters
+}
+
+/** The journal's text for the group's last waiting reset, unless the journal also has its end. */
+export async function unendedResetOf(call: ApiCall, group: string): Promise<string | null> {
+  for await (const { waitingReset, what } of changesIn(call, '"waitingReset"')) {
+    if (waitingReset?.group === group) return waitingReset.isWaiting ? what : null
+  }
+  return null
 }
 
 interface ListedChange extends Change {

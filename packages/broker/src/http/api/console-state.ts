@@ -25,6 +25,8 @@ export class ConsoleState {
 
   /** Moves of groups that wait until nobody reads. */
   readonly moves = new Map<string, WaitingMove>()
+  /** By group: a waiting move that the journal has and this node does not, and when that was read. */
+  readonly droppedMoves = new Map<string, { readonly atMs: number; readonly what: string | null }>()
   readonly redrives = new Map<string, RedriveProgress>()
   /** The letters that a running redrive sends, as `partition:offset`, by its id. */
   readonly lettersOnTheirWay = new Map<string, ReadonlySet<string>>()

@@ -32,6 +32,8 @@ export interface GroupLag {
   readonly type: string
   readonly members: readonly GroupMember[]
   readonly partitions: readonly PartitionLag[]
+  /** Partitions whose lag is unknown, because no leader responded. They are not in `partitions`. */
+  readonly gaps: readonly { readonly topic: string; readonly partition: number }[]
 }
 
 /** More groups are left out. */
@@ -75,12 +77,15 @@ export async function groupLags(call: ApiCall, name: string | null = null): Prom
   let at = 0
   return drafts.map(({ questions, ...group }) => {
     const readers = readersOf(group.members)
+    const gaps: GroupLag['gaps'][number][] = []
     const partitions = questions.flatMap((question): PartitionLag | [] => {
       const position = positions[at++]
-      if (position === null || position === undefined) return []
-      return lagOf(call, question, position, readers)
+      if (position !== null && position !== undefined)
+        return lagOf(call, question, position, readers)
+      gaps.push({ topic: question.topic, partition: question.partition })
+      return []
     })
-    return { ...group, partitions }
+    return { ...group, partitions, gaps }
   })
 }
 

@@ -7,18 +7,20 @@ import { offsetCommitApi, offsetDeleteApi } from '@weir/protocol'
 import { listGroups } from '../group-metrics.ts'
 import { type ApiCall, json, throwKafkaError } from './api-call.ts'
 import { ApiError } from './api-error.ts'
-import { noteChange, type Undo } from './changes.ts'
+import { noteChange, type Undo, unendedResetOf } from './changes.ts'
 import { type GroupLag, groupLags, type PartitionLag } from './group-lag.ts'
 import { bodyOf, type Fields, invalid, list, optionalText, text, wholeNumber } from './input.ts'
 import { onCoordinator } from './on-coordinator.ts'
 import { positionsOf } from './positions.ts'
 import { findRecordIn } from './record.ts'
-import type { ShownRecord } from './record-json.ts'
+import { isoTime, type ShownRecord } from './record-json.ts'
 import { bytesToRead, withSchemas } from './schemas.ts'
 import { otherTopic } from './topic.ts'
 
 export interface WaitingMove {
   readonly what: string
+  /** The move is given up if the group still has members then. */
+  readonly untilMs: number
   isCancelled: boolean
 }
 
@@ -32,7 +34,10 @@ interface Move {
 
 const POLL_MS = 250
 const SHOWN_BYTES = 1_000
-const MAX_WAIT_MS = 24 * 3_600_000
+/** @limit Console | Time that an offset reset waits for the members of its group to leave | ms | The reset is given up, and Changes says so. */
+export const MAX_WAIT_MS = 24 * 3_600_000
+const JOURNAL_CACHE_MS = 30_000
+const MAX_CACHED_GROUPS = 1_000
 
 export async function moveGroup(call: ApiCall): Promise<HttpResponse> {
   return await onCoordinator(call, async () => {
@@ -45,8 +50,12 @@ export async function moveGroup(call: ApiCall): Promise<HttpResponse> {
     const effect = await effectOf(call, group, moves)
     if (call.isDryRun) return json(effect)
     if (group.members.length > 0 && fields['whenEmpty'] === true) {
-      waitForEnd(call.detached(), name, moves, whatIs(name, effect))
-      return json({ ...effect, isWaiting: true }, 202)
+      const untilMs = call.nowMs + MAX_WAIT_MS
+      const what = whatIs(name, effect)
+      const text = `asked to reset the ${what}; the reset waits until ${isoTime(untilMs)} for the members to leave, and a restart of node ${call.services.nodeId} cancels it`
+      await noteWait(call, name, true, text)
+      waitForEnd(call.detached(), name, moves, { what, untilMs, isCancelled: false })
+      return json({ ...effect, isWaiting: true, untilMs }, 202)
     }
     call.note(whatIs(name, effect), undoOf(call, name, moves))
     if (group.members.length === 0) {
@@ -80,22 +89,56 @@ export async function cancelMove(call: ApiCall): Promise<HttpResponse> {
     call.need('READ', 'GROUP', name)
     if (call.isDryRun) return json({})
     const waiting = call.state.moves.get(name)
+    const wasListed = waiting !== undefined || (await droppedMoveOf(call, name)) !== null
     if (waiting !== undefined) waiting.isCancelled = true
     call.state.moves.delete(name)
+    if (wasListed)
+      await noteWait(call, name, false, `cancelled the waiting offset reset of group ${name}`)
     return json({})
   })
+}
+
+async function noteWait(
+  call: ApiCall,
+  group: string,
+  isWaiting: boolean,
+  what: string,
+): Promise<void> {
+  const noting = call.detached()
+  noting.note(what)
+  await noteChange(noting, null, { group, isWaiting })
+  call.state.droppedMoves.delete(group)
+}
+
+/** The text of a move that was waiting when its node stopped. Null if there is none. */
+export async function droppedMoveOf(call: ApiCall, group: string): Promise<string | null> {
+  const { moves, droppedMoves } = call.state
+  if (moves.has(group)) return null
+  const known = droppedMoves.get(group)
+  if (known !== undefined && call.nowMs - known.atMs < JOURNAL_CACHE_MS) return known.what
+  const what = await unendedResetOf(call, group)
+  if (moves.has(group)) return null
+  if (droppedMoves.size >= MAX_CACHED_GROUPS) droppedMoves.clear()
+  droppedMoves.set(group, { atMs: call.nowMs, what })
+  return what
 }
 
 async function movesOf(call: ApiCall, group: GroupLag, fields: Fields): Promise<Move[]> {
   const topic = optionalText(fields, 'topic')
   const partition =
     fields['partition'] === undefined ? null : wholeNumber(fields['partition'], 'partition')
-  const chosen = group.partitions.filter(
-    each =>
-      (topic === null || each.topic === topic) &&
-      (partition === null || each.partition === partition),
-  )
+  const isChosen = (each: Pick<PartitionLag, 'topic' | 'partition'>) =>
+    (topic === null || each.topic === topic) && (partition === null || each.partition === partition)
+  const chosen = group.partitions.filter(isChosen)
   const to = text(fields, 'to')
+  const gap = group.gaps.find(isChosen)
+  if (gap !== undefined && to !== 'offsets') {
+    throw new ApiError(
+      503,
+      'NO_LEADER',
+      `the offsets of ${gap.topic}/${gap.partition} are unknown: it has no leader that responds`,
+    )
+  }
   const each = (target: (lag: PartitionLag) => number) =>
     chosen.map(lag => {
       const offset = Math.min(lag.end, Math.max(lag.start, target(lag)))
@@ -223,11 +266,15 @@ async function commit(call: ApiCall, groupId: string, moves: readonly Move[]): P
   if (forgotten.length > 0) await call.run(offsetDeleteApi, { groupId, topics: forgotten })
 }
 
-function waitForEnd(call: ApiCall, name: string, moves: readonly Move[], what: string): void {
+function waitForEnd(
+  call: ApiCall,
+  name: string,
+  moves: readonly Move[],
+  waiting: WaitingMove,
+): void {
   const { services, state } = call
   const before = state.moves.get(name)
   if (before !== undefined) before.isCancelled = true
-  const waiting: WaitingMove = { what, isCancelled: false }
   state.moves.set(name, waiting)
   const { clock, log } = services.env
   const idOf = (topic: string) => services.metadata.topic(topic)?.topicId
@@ -239,7 +286,7 @@ function waitForEnd(call: ApiCall, name: string, moves: readonly Move[], what: s
   const wait = async () => {
     const endMs = clock.monotonicMs() + MAX_WAIT_MS
     while (!waiting.isCancelled && clock.monotonicMs() < endMs) {
-      if (await isEmpty()) {
+      if ((await isEmpty()) && !waiting.isCancelled) {
         // A topic that was made again under this name has other records.
         const left = asked.filter(({ move, topicId }) => idOf(move.topic) === topicId)
         const failure = await moveNow(
@@ -249,12 +296,21 @@ function waitForEnd(call: ApiCall, name: string, moves: readonly Move[], what: s
         )
         // Somebody may have joined meanwhile.
         if (failure === null || (await isEmpty())) {
-          await noteChange(call, failure)
-          break
+          if (call.noted === null) call.note(waiting.what)
+          await noteChange(call, failure, { group: name, isWaiting: false })
+          state.droppedMoves.delete(name)
+          return
         }
       }
       await clock.sleep(POLL_MS)
     }
+    if (waiting.isCancelled) return
+    await noteWait(
+      call,
+      name,
+      false,
+      `gave up the waiting offset reset of group ${name}: its members did not leave in time`,
+    )
   }
   const end = () => {
     if (state.moves.get(name) === waiting) state.moves.delete(name)
@@ -266,7 +322,7 @@ function waitForEnd(call: ApiCall, name: string, moves: readonly Move[], what: s
 async function moveNow(call: ApiCall, name: string, moves: readonly Move[]): Promise<unknown> {
   try {
     const [group] = await groupLags(call, name)
-    const known = group ?? { name, state: 'Empty', type: '', members: [], partitions: [] }
+    const known = group ?? { name, state: 'Empty', type: '', members: [], partitions: [], gaps: [] }
     const current = moves.map(move => {
       const isSame = (lag: PartitionLag) =>
         lag.topic === move.topic && lag.partition === move.partition

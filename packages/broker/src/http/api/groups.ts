@@ -8,6 +8,7 @@ import { ApiError } from './api-error.ts'
 import { gather } from './gather.ts'
 import { commitsAt } from './group-history.ts'
 import { type GroupLag, groupLags } from './group-lag.ts'
+import { droppedMoveOf } from './group-moves.ts'
 import { onCoordinator } from './on-coordinator.ts'
 import { positionsOf } from './positions.ts'
 
@@ -24,6 +25,8 @@ export interface GroupRow {
   readonly type: string
   readonly members: number
   readonly records: number
+  /** Partitions whose lag is unknown. If there are any, `records` and `behindMs` are lower bounds. */
+  readonly unknownPartitions?: readonly string[]
   readonly behindMs: number
   readonly lostRecords: number
   /** When the next unread record will be deleted. */
@@ -45,6 +48,7 @@ export function rowOf(group: GroupLag): GroupRow {
     type,
     members: members.length,
     records: partitions.reduce((sum, each) => sum + each.records, 0),
+    unknownPartitions: group.gaps.map(({ topic, partition }) => `${topic}/${partition}`),
     behindMs: Math.max(0, ...partitions.map(each => each.behindMs)),
     lostRecords: partitions.reduce((sum, each) => sum + each.lostRecords, 0),
     lossMs: losses.length === 0 ? null : Math.min(...losses),
@@ -73,6 +77,7 @@ export async function listGroupRows(call: ApiCall): Promise<HttpResponse> {
     type: column('type'),
     members: column('members'),
     records: column('records'),
+    unknownPartitions: rows.map(row => row.unknownPartitions ?? []),
     behindMs: column('behindMs'),
     lostRecords: column('lostRecords'),
     lossMs: column('lossMs'),
@@ -107,6 +112,8 @@ export async function describeGroup(call: ApiCall): Promise<HttpResponse> {
         return { memberId, clientId, host, partitions: assignment.length }
       }),
       waitingMove: call.state.moves.get(name)?.what ?? null,
+      waitingUntilMs: call.state.moves.get(name)?.untilMs ?? null,
+      droppedMove: await droppedMoveOf(call, name),
       lacks: { move: call.lack('READ', 'GROUP', name) },
     })
   })
@@ -157,8 +164,10 @@ export type GroupStatus =
   | 'keeping its distance'
   | 'stalled'
   | 'behind'
+  | 'lag unknown'
 
 export function statusOf(row: GroupRow, pace: Pace): GroupStatus {
+  if ((row.unknownPartitions?.length ?? 0) > 0) return 'lag unknown'
   if (row.records === 0) return 'caught up'
   if (row.members === 0) return 'nobody reads'
   const { readsPerSecond, getsPerSecond } = pace

@@ -21,11 +21,12 @@ import { describeQueue, listQueues, pauseQueue } from './queues.ts'
 import { recordAt, recordValue } from './record.ts'
 import { findRecords, searchHere } from './records.ts'
 import { redriveOf, startRedrive, stopRedrive } from './redrives.ts'
+import { oldBytes } from './retention-preview.ts'
 import { describeSchema, listSchemas } from './schemas.ts'
 import { searchAll } from './search-all.ts'
 import { sendRecords } from './send-records.ts'
 import { describeTopic } from './topic.ts'
-import { changeTopic, createTopic, deleteTopic, oldBytes, purgeTopic } from './topic-changes.ts'
+import { changeTopic, createTopic, deleteTopic, purgeTopic } from './topic-changes.ts'
 import { listTopics } from './topics.ts'
 
 export type Endpoint = (call: ApiCall) => Promise<HttpResponse>

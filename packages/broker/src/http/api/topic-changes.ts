@@ -14,6 +14,7 @@ import { ApiError } from './api-error.ts'
 import { noteChange } from './changes.ts'
 import { askNode, gather } from './gather.ts'
 import { bodyOf, type Fields, fieldsOf, invalid, optionalText, text, wholeNumber } from './input.ts'
+import { previewRetention, type RetentionPreview } from './retention-preview.ts'
 import { otherTopic, topicOf } from './topic.ts'
 import { addParts, topicPart } from './topic-parts.ts'
 
@@ -59,6 +60,7 @@ export async function changeTopic(call: ApiCall): Promise<HttpResponse> {
     fields['partitions'] === undefined
       ? partitions.length
       : wholeNumber(fields['partitions'], 'partitions')
+  let preview: RetentionPreview = { deletedBytes: 0, deletedRecords: 0, effects: [] }
   const effects: string[] = []
   if (settings.length > 0) {
     const before = call.services.metadata.topicConfigs(name)
@@ -70,27 +72,27 @@ export async function changeTopic(call: ApiCall): Promise<HttpResponse> {
       path: `topics/${encodeURIComponent(name)}`,
       body: { settings: old, topicId, since: Object.fromEntries(settings) },
     })
-    const { responses } = await call.run(incrementalAlterConfigsApi, {
-      resources: [
-        {
-          resourceType: TOPIC_RESOURCE,
-          resourceName: name,
-          configs: settings.map(([key, value]) => ({
-            name: key,
-            configOperation: value === null ? DELETE : SET,
-            value,
-          })),
-        },
-      ],
-      validateOnly: call.isDryRun,
-    })
-    throwKafkaError(responses[0]?.errorCode ?? 0, responses[0]?.errorMessage)
+    const alter = async (validateOnly: boolean) => {
+      const { responses } = await call.run(incrementalAlterConfigsApi, {
+        resources: [
+          {
+            resourceType: TOPIC_RESOURCE,
+            resourceName: name,
+            configs: settings.map(([key, value]) => ({
+              name: key,
+              configOperation: value === null ? DELETE : SET,
+              value,
+            })),
+          },
+        ],
+        validateOnly,
+      })
+      throwKafkaError(responses[0]?.errorCode ?? 0, responses[0]?.errorMessage)
+    }
+    await alter(true)
+    preview = await previewRetention(call, name, settings)
+    if (!call.isDryRun) await alter(false)
   }
-  const retention = settings.find(([key]) => key === 'retention.ms')?.[1]
-  const deletedBytes =
-    retention === undefined || retention === null || Number(retention) < 0
-      ? 0
-      : await bytesBefore(call, name, call.nowMs - Number(retention))
   if (count !== partitions.length) {
     // The settings are changed, whatever becomes of this.
     await noteChange(call)
@@ -103,7 +105,7 @@ export async function changeTopic(call: ApiCall): Promise<HttpResponse> {
     throwKafkaError(results[0]?.errorCode ?? 0, results[0]?.errorMessage)
     effects.push('records with a key that is known may go to another partition from now on')
   }
-  return json({ name, deletedBytes, effects })
+  return json({ name, ...preview, effects: [...preview.effects, ...effects] })
 }
 
 export async function deleteTopic(call: ApiCall): Promise<HttpResponse> {
@@ -179,26 +181,4 @@ function settingsIn(fields: Fields): (readonly [string, string | null])[] {
     key,
     value === null ? null : String(value),
   ])
-}
-
-/** Bytes of whole segments whose newest record is older. */
-async function bytesBefore(call: ApiCall, topic: string, timeMs: number): Promise<number> {
-  const here = () => oldBytesHere(call, topic, timeMs)
-  const path = `node/old-bytes/${encodeURIComponent(topic)}?before=${Math.max(0, timeMs)}`
-  const { parts } = await gather(call, here, { method: 'GET', path })
-  return parts.reduce((sum, bytes) => sum + bytes, 0)
-}
-
-export async function oldBytes(call: ApiCall): Promise<HttpResponse> {
-  const before = wholeNumber(call.query.get('before'), 'before')
-  return json(oldBytesHere(call, call.param('topic'), before))
-}
-
-function oldBytesHere({ services }: ApiCall, topic: string, timeMs: number): number {
-  let bytes = 0
-  for (const { partitionIndex } of services.metadata.topic(topic)?.partitions ?? []) {
-    const partition = services.replicaManager.getPartition(topic, partitionIndex)
-    if (partition?.isLeader === true) bytes += partition.log.bytesBefore(timeMs)
-  }
-  return bytes
 }
