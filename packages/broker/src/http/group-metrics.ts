@@ -31,6 +31,9 @@ interface GroupTopicLag {
   readonly labels: readonly [group: string, topic: string]
   records: number
   seconds: number
+  /** Whether this broker has a replica of one of the partitions. */
+  isHere: boolean
+  unknownPartitions: number
 }
 
 export class GroupMetrics {
@@ -43,10 +46,14 @@ export class GroupMetrics {
       .map(group => group.groupId)
       .sort()
       .slice(0, MAX_GROUPS)
-    const lags = await this.#lagsOf(services, shown)
+    const all = await this.#lagsOf(services, shown)
+    const lags = all.filter(lag => lag.isHere)
     return {
       weir_groups: countByState(groups.map(group => group.groupState)),
       weir_groups_not_shown: [{ value: groups.length - shown.length }],
+      weir_group_lag_unknown_partitions: all
+        .filter(lag => lag.unknownPartitions > 0)
+        .map(({ labels, unknownPartitions }) => ({ labels, value: unknownPartitions })),
       weir_group_lag_records: lags.map(({ labels, records }) => ({ labels, value: records })),
       weir_group_lag_seconds: lags.map(({ labels, seconds }) => ({ labels, value: seconds })),
     }
@@ -62,8 +69,7 @@ export class GroupMetrics {
       )
       for (const [groupId, topics] of committed) {
         for (const topic of topics) {
-          const lag = await lagOf(services, reader, groupId, topic)
-          if (lag !== null) lags.push(lag)
+          lags.push(await lagOf(services, reader, groupId, topic))
         }
       }
     }
@@ -104,19 +110,26 @@ export async function committedOffsets(
   return new Map(fetched.flat())
 }
 
-/** Null if this broker has none of the topic's partitions. */
 async function lagOf(
   services: Services,
   reader: TimestampReader,
   groupId: string,
   topic: FetchedTopic,
-): Promise<GroupTopicLag | null> {
-  const lag: GroupTopicLag = { labels: [groupId, topic.name], records: 0, seconds: 0 }
-  let isHere = false
+): Promise<GroupTopicLag> {
+  const lag: GroupTopicLag = {
+    labels: [groupId, topic.name],
+    records: 0,
+    seconds: 0,
+    isHere: false,
+    unknownPartitions: 0,
+  }
   for (const { partitionIndex, committedOffset } of topic.partitions) {
     const partition = services.replicaManager.getPartition(topic.name, partitionIndex)
-    if (partition === undefined || committedOffset < 0) continue
-    isHere = true
+    const leader = services.metadata.partition(topic.name, partitionIndex)?.leader
+    if (committedOffset < 0) continue
+    if (leader !== undefined && (leader < 0 || partition === undefined)) lag.unknownPartitions++
+    if (partition === undefined) continue
+    lag.isHere = true
     // What was deleted meanwhile cannot be read any more.
     const offset = Math.max(committedOffset, partition.log.logStartOffset)
     const records = partition.highWatermark - offset
@@ -127,7 +140,7 @@ async function lagOf(
     const ageMs = services.env.clock.nowMs() - timestampMs
     lag.seconds = Math.max(lag.seconds, ageMs / 1_000)
   }
-  return isHere ? lag : null
+  return lag
 }
 
 function countByState(states: readonly string[]): Sample[] {

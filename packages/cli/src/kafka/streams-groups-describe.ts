@@ -164,13 +164,14 @@ async function printOffsets(
     const endOffset = end[at]?.value?.offset
     const firstOffset = first[at]?.value?.offset
     // A topic may have fewer partitions than its subtopology has tasks.
-    if (endOffset === undefined || firstOffset === undefined) return []
+    if (end[at]?.error?.errorName === 'UNKNOWN_TOPIC_OR_PARTITION') return []
     const offset = committed.get(partitionKey({ topic, partition }))
-    const lag = endOffset - (offset?.offset ?? firstOffset)
+    const from = offset?.offset ?? firstOffset
+    const lag = endOffset === undefined || from === undefined ? '-' : endOffset - from
     const epoch = offset === undefined || offset.leaderEpoch < 0 ? '-' : offset.leaderEpoch
     return [
       isVerbose
-        ? [groupId, topic, partition, offset?.offset ?? '-', epoch, endOffset, left(lag, 15)]
+        ? [groupId, topic, partition, offset?.offset ?? '-', epoch, endOffset ?? '-', left(lag, 15)]
         : [groupId, topic, partition, lag],
     ]
   })

@@ -84,6 +84,7 @@ const GROUP_ROWS = [
   { name: 'weir_groups', kind: 'gauge', labels: ['state'], help: 'Groups that this broker coordinates.' },
   { name: 'weir_group_lag_records', kind: 'gauge', labels: ['group', 'topic'], help: 'Records between committed offset and high watermark, over the partitions with a replica here.' },
   { name: 'weir_group_lag_seconds', kind: 'gauge', labels: ['group', 'topic'], help: 'Age of the oldest record that is not committed, by the timestamp of its batch.' },
+  { name: 'weir_group_lag_unknown_partitions', kind: 'gauge', labels: ['group', 'topic'], help: 'Partitions whose lag is unknown here, because they have no leader or no replica on this broker. Above 0, the lag is a lower bound. Absent if there are none.' },
   { name: 'weir_groups_not_shown', kind: 'gauge', labels: [], help: 'Groups whose lag is left out because there are too many.' },
 ] as const satisfies readonly MetricRow[]
 

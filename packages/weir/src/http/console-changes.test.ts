@@ -73,7 +73,7 @@ t.test('what is done while somebody is logged in', async t => {
       await member.poll(5_000)
       const move = { to: 'start', whenEmpty: true }
       t.match(await ask('POST', 'groups/crew/offsets', move), { status: 202 })
-      t.notMatch(await newestChange(), { what: /group crew/ })
+      t.match(await newestChange(), { what: /group crew.*waits until/, canUndo: false })
       await member.commit()
       await member.close()
       await until('groups/crew', ({ waitingMove }) => waitingMove === null)
