@@ -25,6 +25,21 @@ export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
   { name: 'eligible.leader.replicas.version', minLevel: 1, maxLevel: 1, defaultLevel: 1 },
 ]
 
+/** The first release did not have these, so its clusters have no level for them. */
+const LATER_FEATURES = SUPPORTED_FEATURES.filter(({ name }) =>
+  ['streams.version', 'transaction.version', 'share.version'].includes(name),
+)
+
+/**
+ * The features that are off only because an earlier version created the cluster. If one of them is on,
+ * the others may have been turned off on purpose: snapshots of earlier versions do not record that.
+ */
+export function pendingFeatures(image: MetadataImage): SupportedFeature[] {
+  const { features } = image
+  if (features.size === 0 || LATER_FEATURES.some(({ name }) => features.has(name))) return []
+  return LATER_FEATURES.filter(({ name }) => !image.hasFeatureLevel(name))
+}
+
 const DOWNGRADES: ReadonlySet<number> = new Set([2, 3])
 
 export class FeatureControl {

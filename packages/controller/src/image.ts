@@ -61,6 +61,8 @@ export class MetadataImage {
   readonly #brokers = new Map<number, BrokerImage>()
   readonly #configs = new Map<string, Map<string, string>>()
   readonly #features = new Map<string, number>()
+  /** The last level that was set for each feature, also if it is 0. */
+  readonly #featureLevels = new Map<string, number>()
   #index = new PartitionIndex()
   /** Partition lists that this image may extend in place, because no other image has them. */
   #ownLists = new WeakSet<readonly PartitionImage[]>()
@@ -83,6 +85,11 @@ export class MetadataImage {
 
   get brokers(): ReadonlyMap<number, BrokerImage> {
     return this.#brokers
+  }
+
+  /** Whether a level was ever set for the feature, be it 0. */
+  hasFeatureLevel(name: string): boolean {
+    return this.#featureLevels.has(name)
   }
 
   /** Finalised features with their levels. */
@@ -147,6 +154,7 @@ export class MetadataImage {
         this.#clusterId = record.clusterId
         return
       case 'feature':
+        this.#featureLevels.set(record.name, record.level)
         if (record.level === 0) this.#features.delete(record.name)
         else this.#features.set(record.name, record.level)
         return
@@ -222,6 +230,7 @@ export class MetadataImage {
     replaceAll(this.#topicsById, other.#topicsById)
     replaceAll(this.#brokers, other.#brokers)
     replaceAll(this.#features, other.#features)
+    replaceAll(this.#featureLevels, other.#featureLevels)
     this.#configs.clear()
     for (const [key, values] of other.#configs) this.#configs.set(key, new Map(values))
     this.#clusterId = other.#clusterId
@@ -246,7 +255,7 @@ export class MetadataImage {
   /** The records that turn an empty image into this one: a snapshot. */
   *records(): Generator<MetadataRecord> {
     if (this.#clusterId !== null) yield { kind: 'clusterId', clusterId: this.#clusterId }
-    for (const [name, level] of this.#features) yield { kind: 'feature', name, level }
+    for (const [name, level] of this.#featureLevels) yield { kind: 'feature', name, level }
     for (const broker of this.#brokers.values()) yield { kind: 'registerBroker', ...broker }
     for (const { name, topicId, partitions } of this.#topicsByName.values()) {
       yield { kind: 'topic', name, topicId }

@@ -12,7 +12,7 @@ export {
   ELECTION_UNCLEAN,
   type ElectionResult,
 } from './election-control.ts'
-export { SUPPORTED_FEATURES, type SupportedFeature } from './feature-control.ts'
+export { pendingFeatures, SUPPORTED_FEATURES, type SupportedFeature } from './feature-control.ts'
 export {
   type BrokerImage,
   configResourceKey,

@@ -34,6 +34,7 @@ import { BrokerAddresses } from './broker-addresses.ts'
 import { cleanEpochOf, openLogs } from './broker-logs.ts'
 import { ClientListeners } from './client-listeners.ts'
 import type { ControlPlane } from './control-plane.ts'
+import { FeatureUpgrade, type OtherNode } from './feature-upgrade.ts'
 import type { BoundListener } from './node-listeners.ts'
 import type { ListenerUser, OwnClient } from './own-client.ts'
 import { TransactionRole } from './transaction-role.ts'
@@ -68,6 +69,7 @@ export class BrokerRole {
   readonly #replicaManager: ReplicaManager
   readonly #followed: FollowedMetadata
   readonly #guard: PauseGuard
+  #featureUpgrade: FeatureUpgrade | null = null
   readonly #groups: GroupCoordinator
   readonly #shares: ShareCoordination
   readonly #producerIds: ProducerIds
@@ -206,6 +208,39 @@ export class BrokerRole {
     await this.lifecycle.run()
     // Not before: after a crash this broker may lead, by metadata from before it, partitions whose records it lost.
     this.#listeners.open()
+    this.#featureUpgrade = new FeatureUpgrade(this.#env, {
+      metadata: controller.image,
+      otherNodes: () => this.#otherNodes(),
+      ownClient: () => this.ownClient(),
+      isStopped: () => this.lifecycle.isStopped,
+    })
+    const upgrade = this.#featureUpgrade.run()
+    // A single node is ready with its features. A cluster may have to wait for other nodes.
+    if (this.#otherNodes().length === 0) await upgrade
+    else this.#env.log.background(upgrade, 'turning on features')
+  }
+
+  /** All registered brokers and all voters, except this node. */
+  #otherNodes(): OtherNode[] {
+    const { controller, quorum, security, settings } = this.#plane
+    const { nodeId } = this.#options.identity
+    const listener = interBrokerListener(settings.current)
+    const brokers = [...controller.image.brokers.values()]
+      .filter(({ brokerId }) => brokerId !== nodeId)
+      .map(({ brokerId, endpoints }) => ({
+        name: `broker ${brokerId}`,
+        env: security.brokerEnv,
+        address: endpoints.find(({ name }) => name === listener) ?? endpoints[0] ?? null,
+      }))
+    const voters = quorum
+      .status()
+      .membership.voters.filter(id => id !== nodeId)
+      .map(id => ({
+        name: `controller ${id}`,
+        env: security.controllerEnv,
+        address: quorum.addressOf(id),
+      }))
+    return [...brokers, ...voters]
   }
 
   /**
@@ -232,6 +267,7 @@ export class BrokerRole {
     this.services.peers.close()
     this.#transactions.disconnect()
     this.lifecycle.stop()
+    this.#featureUpgrade?.close()
     this.#replicaManager.close()
     this.#guard.close()
   }

@@ -13,6 +13,7 @@ import {
 } from '@weir/client'
 import { type Env, errorMessage, isWildcard, NetError } from '@weir/core'
 import { isForbidden } from '../errors.ts'
+import { featuresOff } from '../features-off.ts'
 import { abortCommandOf, DEFAULT_MIN_AGE_MS, hangingTransactions } from '../hanging-transactions.ts'
 import { counted } from '../output/counted.ts'
 import { quorumOf } from '../quorum-of.ts'
@@ -152,6 +153,9 @@ async function checkCluster(
         )
       }
       await checkAdvertised({ env, timeoutMs }, broker, bootstrap, findings)
+    }
+    for (const { problem, advice } of await featuresOff(cluster)) {
+      findings.push(doubtful(problem, advice))
     }
     await checkPartitions(cluster, findings)
     await checkTransactions(cluster, findings)

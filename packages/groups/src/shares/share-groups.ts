@@ -86,7 +86,11 @@ export class ShareGroups {
     const { isEnabled, maxSize } = this.#config.share
     const fail = (problem: ShareProblem) => replyOnly(requestId, shareHeartbeatFailed(problem))
     if (!isEnabled) {
-      return fail({ error: 'UNSUPPORTED_VERSION', message: 'Share groups are not enabled.' })
+      return fail({
+        error: 'UNSUPPORTED_VERSION',
+        message:
+          "Share groups are not enabled. The feature share.version is off: it turns on when all nodes are upgraded, or with 'kafka-features upgrade --feature share.version=2'.",
+      })
     }
     const malformed = shareRequestProblem(request)
     if (malformed !== null) return fail(malformed)

@@ -43,7 +43,10 @@ export class StreamsRequests {
     const fail = (error: ErrorName, message: string) =>
       replyOnly(requestId, streamsHeartbeatFailed({ error, message }))
     if (!this.#config.streams.isEnabled) {
-      return fail('UNSUPPORTED_VERSION', 'The streams protocol is not enabled.')
+      return fail(
+        'UNSUPPORTED_VERSION',
+        "The streams protocol is not enabled. It needs 'streams' in group.coordinator.rebalance.protocols, and the feature streams.version, which turns on when all nodes are upgraded, or with 'kafka-features upgrade --feature streams.version=1'.",
+      )
     }
     const problem = requestProblem(request)
     if (problem !== null) return replyOnly(requestId, streamsHeartbeatFailed(problem))

@@ -3,6 +3,7 @@ import { alterConfigs, createTopics } from '@weir/client'
 import { defineCommand } from '../../command.ts'
 import { withCluster } from '../../connect.ts'
 import { throwFirst } from '../../errors.ts'
+import { featuresOff } from '../../features-off.ts'
 import { bootstrapOption } from '../../options.ts'
 import { withSuggestion } from '../../setting-names.ts'
 import { checkInteger, parseKeyValues } from '../../values/key-values.ts'
@@ -72,6 +73,8 @@ export const createQueueCommand = defineCommand({
       for (const { name: topic } of isThere) {
         void io.stderr.write(`Topic ${topic} was there before, and stays as it is.\n`)
       }
+      const off = (await featuresOff(cluster)).find(each => each.name === 'share.version')
+      if (off !== undefined) void io.stderr.write(`Warning: ${off.problem}. ${off.advice}\n`)
       return 0
     })
   },
