@@ -19,11 +19,17 @@ export interface Incompatibility {
 
 /** The maximum number of reported reasons. */
 const MAX_REASONS = 20
+/** A message may list names, of which a schema can have many thousands. */
+const MAX_MESSAGE_CHARS = 1000
 
 export class Reasons {
   readonly found: Incompatibility[] = []
 
   add(path: string, rule: string, message: string): void {
-    if (this.found.length < MAX_REASONS) this.found.push({ path: path || '/', rule, message })
+    if (this.found.length >= MAX_REASONS) return
+    const isLong = message.length > MAX_MESSAGE_CHARS
+    const half = MAX_MESSAGE_CHARS / 2
+    const shown = isLong ? `${message.slice(0, half)} ... ${message.slice(-half)}` : message
+    this.found.push({ path: path || '/', rule, message: shown })
   }
 }

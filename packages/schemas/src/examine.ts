@@ -3,6 +3,7 @@
 
 import { SchemaError } from './errors.ts'
 import { parseSchema, type Schema, type SchemaReference, type SchemaType } from './schema.ts'
+import { BudgetError, StepBudget } from './step-budget.ts'
 
 export interface SchemaSource {
   readonly type: SchemaType
@@ -25,10 +26,14 @@ export interface SchemaRival {
 export interface Examination {
   readonly source: SchemaSource
   readonly rivals: readonly SchemaRival[]
+  /** The work that all comparisons together may do; no limit if it is left out. */
+  readonly maxSteps?: number
 }
 
 export type Examined =
   | { readonly kind: 'invalid'; readonly message: string }
+  /** It is not known whether the schema fits the others. */
+  | { readonly kind: 'too costly' }
   | {
       readonly kind: 'valid'
       readonly text: string
@@ -38,24 +43,26 @@ export type Examined =
       readonly conflicts: readonly string[]
     }
 
-export function examineSchema({ source, rivals }: Examination): Examined {
-  let schema: Schema
+export function examineSchema({ source, rivals, maxSteps }: Examination): Examined {
   try {
-    schema = parse(source)
+    const schema = parse(source)
+    const { text, identity, normalText } = schema
+    const budget = new StepBudget(maxSteps)
+    const conflicts = rivals.flatMap(rival => conflictsWith(schema, rival, budget))
+    return { kind: 'valid', text, identity, normalText, conflicts }
   } catch (error) {
-    if (!(error instanceof SchemaError)) throw error
-    return { kind: 'invalid', message: error.message }
+    if (error instanceof SchemaError) return { kind: 'invalid', message: error.message }
+    // A RangeError is the end of the stack: types can refer to each other in a chain of any length.
+    if (error instanceof BudgetError || error instanceof RangeError) return { kind: 'too costly' }
+    throw error
   }
-  const { text, identity, normalText } = schema
-  const conflicts = rivals.flatMap(rival => conflictsWith(schema, rival))
-  return { kind: 'valid', text, identity, normalText, conflicts }
 }
 
 function parse({ type, text, references }: SchemaSource): Schema {
   return parseSchema(type, text, references)
 }
 
-function conflictsWith(schema: Schema, rival: SchemaRival): string[] {
+function conflictsWith(schema: Schema, rival: SchemaRival, budget: StepBudget): string[] {
   const { name, isLenient = false } = rival
   let other: Schema
   try {
@@ -74,13 +81,13 @@ function conflictsWith(schema: Schema, rival: SchemaRival): string[] {
   if (rival.mustBeRead) {
     add(
       `the new schema cannot read data of ${name}`,
-      schema.incompatibilities(other, { isLenient }),
+      schema.incompatibilities(other, { isLenient, budget }),
     )
   }
   if (rival.mustRead) {
     add(
       `${name} cannot read data of the new schema`,
-      other.incompatibilities(schema, { isLenient }),
+      other.incompatibilities(schema, { isLenient, budget }),
     )
   }
   return conflicts

@@ -22,6 +22,7 @@ import { parseProto } from './protobuf/proto-parser.ts'
 import { printProto } from './protobuf/proto-printer.ts'
 import { messagesOf, type ProtoFile, type ProtoType } from './protobuf/proto-types.ts'
 import { descriptorOf } from './protobuf/to-descriptor.ts'
+import { StepBudget } from './step-budget.ts'
 
 export const SCHEMA_TYPES = ['AVRO', 'JSON', 'PROTOBUF'] as const
 export type SchemaType = (typeof SCHEMA_TYPES)[number]
@@ -35,6 +36,8 @@ export interface SchemaReference {
 export interface ComparisonOptions {
   /** Of JSON objects only the properties that both schemas name are compared. */
   readonly isLenient?: boolean
+  /** The comparison throws BudgetError when this is used up. That of Protobuf is linear, and needs none. */
+  readonly budget?: StepBudget
 }
 
 export interface Schema {
@@ -99,9 +102,12 @@ class AvroSchema implements Schema {
     this.normalText = printAvro(this.#root, { known, isSorted: true, isNormal: true })
   }
 
-  incompatibilities(writer: Schema): readonly Incompatibility[] {
+  incompatibilities(
+    writer: Schema,
+    { budget = new StepBudget() }: ComparisonOptions = {},
+  ): readonly Incompatibility[] {
     return writer instanceof AvroSchema
-      ? avroIncompatibilities(this.#root, writer.#root)
+      ? avroIncompatibilities(this.#root, writer.#root, budget)
       : otherType(this, writer)
   }
 
@@ -149,10 +155,10 @@ class JsonSchema implements Schema {
 
   incompatibilities(
     writer: Schema,
-    { isLenient = false }: ComparisonOptions = {},
+    { isLenient = false, budget = new StepBudget() }: ComparisonOptions = {},
   ): readonly Incompatibility[] {
     return writer instanceof JsonSchema
-      ? jsonIncompatibilities(this.#document, writer.#document, isLenient)
+      ? jsonIncompatibilities(this.#document, writer.#document, { isLenient, budget })
       : otherType(this, writer)
   }
 

@@ -150,7 +150,8 @@ function resolve(overrides: Overrides, broker: BrokerSettings): TopicConfig {
     scheduleTo,
     dedup,
     consumedBy,
-    ttlMs: unlimited(get('weir.ttl.ms')),
+    // The largest value stays finite: records of such a topic expire by their own header.
+    ttlMs: get('weir.ttl.ms') < 0 ? Number.POSITIVE_INFINITY : get('weir.ttl.ms'),
     segmentBytes: get('segment.bytes'),
     segmentIndexBytes: get('segment.index.bytes'),
     segmentJitterMs: unlimited(get('segment.jitter.ms')),

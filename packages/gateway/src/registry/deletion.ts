@@ -5,6 +5,7 @@ import { schemaValue } from './registration.ts'
 import { refusal } from './registry-error.ts'
 import type { RegistryState } from './registry-state.ts'
 import type { RegistryRecord, StoredSchema } from './registry-types.ts'
+import { contextOf } from './subject-name.ts'
 import { schemaKey, subjectKey } from './topic-keys.ts'
 
 export interface Deletion<T> {
@@ -61,7 +62,11 @@ export function deleteVersion(
     return { deleted: version, records }
   }
   const isLast = state.versions(subject, true).length === 1
-  const records = [...state.removals(key), ...(isLast ? settingsRemovals(state, subject) : [])]
+  const records = [
+    state.highestIdRecord(contextOf(subject)),
+    ...state.removals(key),
+    ...(isLast ? settingsRemovals(state, subject) : []),
+  ]
   return { deleted: version, records }
 }
 
@@ -92,6 +97,7 @@ export function deleteSubject(
   }
   const versions = all.map(version => version.version)
   const records = [
+    state.highestIdRecord(contextOf(subject)),
     ...versions.flatMap(version => state.removals(schemaKey(subject, version))),
     ...settingsRemovals(state, subject),
   ]

@@ -38,6 +38,11 @@ export function guidOf({ schema, references, metadata, ruleSet }: SchemaContent)
   return [8, 12, 16, 20, 32].map((end, at, ends) => hex.slice(ends[at - 1] ?? 0, end)).join('-')
 }
 
+/** Stands for a text in indexes. */
+export function digestOf(text: string): string {
+  return createHash('sha256').update(text).digest('base64')
+}
+
 function sorted<T>(members: Readonly<Record<string, T>>): [string, T][] {
   return Object.entries(members).sort(([a], [b]) => (a < b ? -1 : 1))
 }

@@ -1,13 +1,15 @@
 // The references of a schema: which versions are meant, and the texts of all that it needs.
 
-import type { SchemaReference } from '@weir/schemas'
+import type { SchemaReference, SchemaSource } from '@weir/schemas'
 import { refusal } from './registry-error.ts'
 import type { RegistryState } from './registry-state.ts'
 import type { Reference, StoredSchema } from './registry-types.ts'
 import { contextOf, inContext } from './subject-name.ts'
 
-/** The limit for a schema with all that it refers to. The largest real ones have some hundreds. */
-const MAX_REFERENCES = 1_000
+/** @limit Schema registry | Schemas that one schema refers to, directly or not | references | The request is refused with status 422. */
+export const MAX_REFERENCES = 1_000
+/** @limit Schema registry | Text of the schemas that one schema refers to, directly or not | characters | The request is refused with status 422. */
+export const MAX_REFERENCED_CHARS = 16 * 1024 * 1024
 
 export interface ResolvedReferences {
   /** With the numbers of their versions. */
@@ -27,13 +29,16 @@ export function resolveReferences(
     const found = findReferenced(state, context, reference)
     return { ...reference, version: found.version }
   })
-  return { references: resolved, texts: referencedTexts(state, context, resolved) }
+  return {
+    references: resolved,
+    texts: referencedTexts(state, context, resolved, MAX_REFERENCED_CHARS),
+  }
 }
 
 function findReferenced(state: RegistryState, context: string, reference: Reference): StoredSchema {
   const { name, version } = reference
-  const versions = state.versions(inContext(context, reference.subject), version > 0)
-  const found = version > 0 ? versions.find(each => each.version === version) : versions.at(-1)
+  const subject = inContext(context, reference.subject)
+  const found = version > 0 ? state.version(subject, version) : state.latest(subject)
   if (found !== undefined) return found
   const which = version > 0 ? `version ${version}` : 'a version'
   throw refusal(
@@ -42,11 +47,18 @@ function findReferenced(state: RegistryState, context: string, reference: Refere
   )
 }
 
+export function sourceOf(state: RegistryState, schema: StoredSchema): SchemaSource {
+  const texts = referencedTexts(state, contextOf(schema.subject), schema.references)
+  return { type: schema.schemaType, text: schema.schema, references: texts }
+}
+
 export function referencedTexts(
   state: RegistryState,
   context: string,
   references: readonly Reference[],
+  maxChars: number = Number.POSITIVE_INFINITY,
 ): SchemaReference[] {
+  let chars = 0
   const texts = new Map<string, string>()
   const seen = new Set<string>()
   const add = (reference: Reference, from: string) => {
@@ -59,7 +71,15 @@ export function referencedTexts(
     }
     const found = findReferenced(state, from, reference)
     for (const inner of found.references) add(inner, contextOf(found.subject))
-    texts.set(reference.name, found.schema)
+    const text = found.schema
+    chars += text.length
+    if (chars > maxChars) {
+      throw refusal(
+        'schema too large',
+        `the schemas that it refers to have more than ${maxChars} characters`,
+      )
+    }
+    texts.set(reference.name, text)
   }
   for (const reference of references) add(reference, context)
   return [...texts].map(([name, text]) => ({ name, text }))

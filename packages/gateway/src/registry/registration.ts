@@ -1,12 +1,6 @@
 // Registering a schema, looking one up, and checking whether one would be accepted.
 
-import {
-  type Examined,
-  SCHEMA_TYPES,
-  type SchemaRival,
-  type SchemaSource,
-  type SchemaType,
-} from '@weir/schemas'
+import { SCHEMA_TYPES, type SchemaRival, type SchemaSource, type SchemaType } from '@weir/schemas'
 import {
   configFor,
   isReadOnly,
@@ -14,17 +8,21 @@ import {
   mergeRuleSet,
   modeFor,
 } from './effective-settings.ts'
-import type { Examiner } from './examiner.ts'
-import { guidOf } from './guid.ts'
-import { referencedTexts, resolveReferences } from './references.ts'
+import { type Examiner, MAX_COMPARISON_STEPS } from './examiner.ts'
+import { digestOf, guidOf } from './guid.ts'
+import { resolveReferences, sourceOf } from './references.ts'
 import { refusal } from './registry-error.ts'
 import type { RegistryState } from './registry-state.ts'
 import type { Reference, RegistryRecord, StoredSchema, SubjectConfig } from './registry-types.ts'
 import type { SchemaBody } from './request-body.ts'
-import { checkSubject, contextOf, DEFAULT_CONTEXT } from './subject-name.ts'
+import { checkSubject, contextOf, DEFAULT_CONTEXT, normalSubject } from './subject-name.ts'
 import { contextKey, schemaKey } from './topic-keys.ts'
+import { type Beside, findVersion, type Place, type Valid, type Wanted } from './version-search.ts'
 
-const MAX_SCHEMA_CHARS = 1024 * 1024
+export { sourceOf }
+
+/** @limit Schema registry | Text of one schema | characters | The request is refused with status 422. */
+export const MAX_SCHEMA_CHARS = 1024 * 1024
 
 export interface Prepared {
   readonly type: SchemaType
@@ -33,7 +31,8 @@ export interface Prepared {
   readonly config: SubjectConfig
 }
 
-type Valid = Extract<Examined, { kind: 'valid' }>
+/** The text of a version is made when `source` is read. */
+type Rival = SchemaRival & { readonly guid: string }
 
 export interface Registration {
   readonly schema: StoredSchema
@@ -43,6 +42,8 @@ export interface Registration {
 
 export interface RegistrationOptions {
   readonly normalize: boolean
+  /** The comparisons that were made for the same request before. */
+  readonly compared?: Map<string, Valid>
 }
 
 /** Throws RegistryError. */
@@ -76,14 +77,24 @@ async function examine(
 ): Promise<Valid> {
   const examined = await examiner({ source, rivals })
   if (examined.kind === 'valid') return examined
+  if (examined.kind === 'too costly') {
+    const message = `the schema cannot be compared with earlier versions: that takes more than ${MAX_COMPARISON_STEPS} steps, or its types refer to each other in too long a chain. Simplify it, or set the compatibility level of the subject to NONE`
+    throw refusal('schema too large', message)
+  }
   throw refusal('invalid schema', `invalid ${source.type} schema: ${examined.message}`)
 }
 
-/** The subject of a request, with the state that decides about it. */
-export interface Place {
-  readonly state: RegistryState
-  readonly examiner: Examiner
-  readonly subject: string
+/** Equal for two comparisons that have the same result. */
+function comparisonKey({ type, text, references }: SchemaSource, rivals: readonly Rival[]): string {
+  const texts = references.map(each => [each.name, digestOf(each.text)])
+  const others = rivals.map(each => [
+    each.name,
+    each.guid,
+    each.mustRead,
+    each.mustBeRead,
+    each.isLenient,
+  ])
+  return JSON.stringify([type, digestOf(text), texts, others])
 }
 
 /** Decides about a registration. Throws RegistryError. */
@@ -96,15 +107,22 @@ export async function register(
   const mode = modeFor(state, subject)
   const isImport = mode === 'IMPORT'
   // What is imported has everything with it.
-  const latest = isImport ? undefined : state.versions(subject).at(-1)
+  const latest = isImport ? undefined : state.latest(subject)
   const body = withText(given, latest)
   const prepared = prepare(state, subject, body)
   const normalize = options.normalize || prepared.config.normalize === true
   const rivals = isImport ? [] : rivalsOf(state, subject, prepared, body)
-  const examined = await examine(examiner, prepared.source, rivals)
+  const key = comparisonKey(prepared.source, rivals)
+  const examined = options.compared?.get(key) ?? (await examine(examiner, prepared.source, rivals))
+  options.compared?.set(key, examined)
   const text = normalize ? examined.normalText : examined.text
   if (!isImport) {
-    const wanted = { prepared, examined, isNormal: normalize, body }
+    const wanted = {
+      ...wantedBy(body, prepared, latest),
+      examined,
+      isNormal: normalize,
+      withDeleted: false,
+    }
     const known = await findVersion({ state, examiner, subject }, wanted)
     if (known !== undefined) return { schema: known, records: [] }
   }
@@ -131,6 +149,7 @@ export async function register(
     ...content,
     deleted: false,
     guid,
+    textDigest: digestOf(text),
   }
   return { schema, records: recordsOf(state, schema) }
 }
@@ -143,8 +162,6 @@ function withText(body: SchemaBody, latest: StoredSchema | undefined): SchemaBod
   const { schema, schemaType, references } = latest
   return { ...body, schema, schemaType, references }
 }
-
-type Beside = Pick<StoredSchema, 'metadata' | 'ruleSet'>
 
 /** Metadata and rules: what the request leaves out is as in the version before, if there is one. */
 function besideOf(
@@ -165,7 +182,7 @@ function importedBefore(
   { id, version = 0 }: { readonly id: number; readonly version: number | undefined },
 ): StoredSchema | null {
   if (version <= 0) return state.versions(subject).findLast(each => each.id === id) ?? null
-  const there = state.versions(subject, true).find(each => each.version === version)
+  const there = state.version(subject, version)
   if (there === undefined) return null
   if (there.id === id) return there.deleted ? null : there
   const message = `version ${version} of '${subject}' is there already, with id ${there.id}: delete it for good first`
@@ -178,7 +195,7 @@ function versionOf(
   { version = 0 }: SchemaBody,
   isImport: boolean,
 ): number {
-  const next = (state.versions(subject, true).at(-1)?.version ?? 0) + 1
+  const next = (state.history(subject).at(-1)?.version ?? 0) + 1
   if (version <= 0 || version === next) return next
   if (isImport) return version
   throw refusal('invalid schema', `the next version of '${subject}' is ${next}, not ${version}`)
@@ -224,7 +241,8 @@ function recordsOf(state: RegistryState, schema: StoredSchema): RegistryRecord[]
     const value = JSON.stringify({ tenant: 'default', context })
     records.push({ key: contextKey(context), value })
   }
-  for (const old of state.versions(schema.subject, true)) {
+  for (const old of state.schemasWithGuid(schema.guid)) {
+    if (old.subject !== normalSubject(schema.subject)) continue
     // Schemas may still refer to a version that is deleted softly.
     const isNeeded = () => state.referrers(old.subject, old.version).length > 0
     if (old.deleted && old.id === schema.id && !isNeeded()) {
@@ -251,60 +269,15 @@ export function schemaValue(schema: StoredSchema): string {
   })
 }
 
-interface Wanted {
-  readonly prepared: Prepared
-  readonly examined: Valid
-  /** Order and short names do not count. */
-  readonly isNormal: boolean
-  readonly body: SchemaBody
-}
-
-/** The version of the subject that has this schema, the newest first. */
-async function findVersion(
-  { state, examiner, subject }: Place,
-  { prepared, examined, isNormal, body }: Wanted,
-  withDeleted = false,
-): Promise<StoredSchema | undefined> {
-  const { type, references, config } = prepared
+function wantedBy(
+  body: SchemaBody,
+  { type, references, config }: Prepared,
+  latest: StoredSchema | undefined,
+): Pick<Wanted, 'type' | 'references' | 'besides'> {
   // Without metadata and rules in the request those of the version do not count.
   const isPlain = body.metadata === null && body.ruleSet === null
-  const latest = state.versions(subject).at(-1)
-  const meant = [besideOf(body, config), besideOf(body, config, latest)]
-  const mayMatch = state.versions(subject, withDeleted).filter(version => {
-    if (version.schemaType !== type || !isEqual(version.references, references)) return false
-    const { metadata, ruleSet } = version
-    return isPlain || meant.some(each => isEqual(each, { metadata, ruleSet }))
-  })
-  const text = isNormal ? examined.normalText : examined.text
-  const same = mayMatch.findLast(({ schema }) => schema === text)
-  if (same !== undefined) return same
-  for (const version of mayMatch.toReversed()) {
-    const known = await examiner({ source: sourceOf(state, version), rivals: [] })
-    if (known.kind !== 'valid') continue
-    const isSame = isNormal
-      ? known.normalText === examined.normalText
-      : known.identity === examined.identity
-    if (isSame) return version
-  }
-  return undefined
-}
-
-/** The order of members does not count, and null is the same as nothing. */
-function isEqual(a: unknown, b: unknown): boolean {
-  return comparable(a) === comparable(b)
-}
-
-function comparable(value: unknown): string {
-  return JSON.stringify(value, (_, each: unknown) => {
-    if (typeof each !== 'object' || each === null || Array.isArray(each)) return each
-    const members = Object.entries(each).filter(([, member]) => member !== null)
-    return Object.fromEntries(members.sort(([one], [other]) => (one < other ? -1 : 1)))
-  })
-}
-
-export function sourceOf(state: RegistryState, schema: StoredSchema): SchemaSource {
-  const texts = referencedTexts(state, contextOf(schema.subject), schema.references)
-  return { type: schema.schemaType, text: schema.schema, references: texts }
+  const besides = isPlain ? null : [besideOf(body, config), besideOf(body, config, latest)]
+  return { type, references, besides }
 }
 
 /** Throws RegistryError if the subject does not have it. */
@@ -314,15 +287,16 @@ export async function lookUp(
   options: RegistrationOptions & { readonly withDeleted: boolean },
 ): Promise<StoredSchema> {
   const { state, examiner, subject } = place
-  if (state.versions(subject, options.withDeleted).length === 0) {
+  const { withDeleted } = options
+  const latest = state.latest(subject)
+  if ((withDeleted ? state.history(subject)[0] : latest) === undefined) {
     throw refusal('subject not found', `subject '${subject}' not found`)
   }
   const prepared = prepare(state, subject, body)
   const examined = await examine(examiner, prepared.source, [])
-  const wanted = { prepared, examined, isNormal: false, body }
+  const wanted = { ...wantedBy(body, prepared, latest), examined, isNormal: false, withDeleted }
   const found =
-    (await findVersion(place, wanted, options.withDeleted)) ??
-    (await findVersion(place, { ...wanted, isNormal: true }, options.withDeleted))
+    (await findVersion(place, wanted)) ?? (await findVersion(place, { ...wanted, isNormal: true }))
   if (found !== undefined) return found
   throw refusal('schema not found', `subject '${subject}' does not have this schema`)
 }
@@ -333,26 +307,31 @@ function rivalsOf(
   subject: string,
   { config }: Prepared,
   body: SchemaBody,
-): SchemaRival[] {
-  const { compatibilityGroup: group } = config
+): Rival[] {
+  const { compatibilityGroup: group, compatibilityLevel: level } = config
   const groupOf = (properties: Readonly<Record<string, string>> | undefined) =>
     group === undefined ? undefined : properties?.[group]
-  const all = state.versions(subject)
-  const own = groupOf(besideOf(body, config, all.at(-1)).metadata?.properties)
-  const versions = all.filter(version => groupOf(version.metadata?.properties) === own)
-  return rivalsAt(state, config, versions)
+  const own = groupOf(besideOf(body, config, state.latest(subject)).metadata?.properties)
+  const counts = (each: StoredSchema) => !each.deleted && groupOf(each.metadata?.properties) === own
+  const history = state.history(subject)
+  if (level?.endsWith('_TRANSITIVE') === true)
+    return rivalsAt(state, config, history.filter(counts))
+  const last = history.findLast(counts)
+  return rivalsAt(state, config, last === undefined ? [] : [last])
 }
 
 function rivalsAt(
   state: RegistryState,
   { compatibilityLevel: level = 'BACKWARD', compatibilityPolicy }: SubjectConfig,
   versions: readonly StoredSchema[],
-): SchemaRival[] {
+): Rival[] {
   if (level === 'NONE') return []
-  const counting = level.endsWith('_TRANSITIVE') ? versions : versions.slice(-1)
-  return counting.map(version => ({
+  return versions.map(version => ({
     name: `version ${version.version}`,
-    source: sourceOf(state, version),
+    guid: version.guid,
+    get source() {
+      return sourceOf(state, version)
+    },
     mustBeRead: !level.startsWith('FORWARD'),
     mustRead: !level.startsWith('BACKWARD'),
     isLenient: compatibilityPolicy === 'LENIENT',

@@ -1,17 +1,16 @@
 // What the registry's topic says, replayed record by record: the only way in which it changes.
 
 import type { SchemaType } from '@weir/schemas'
-import { guidOf } from './guid.ts'
 import type {
   Association,
   Mode,
-  Reference,
   RegistryRecord,
   StoredSchema,
   SubjectConfig,
 } from './registry-types.ts'
+import { memoryOf, softDeleted, storedSchema } from './stored-schema.ts'
 import { contextOf, DEFAULT_CONTEXT, hasPrefix, inContext, normalSubject } from './subject-name.ts'
-import { parseKey, type TopicKey } from './topic-keys.ts'
+import { HIGHEST_ID_PREFIX, highestIdKey, parseKey, type TopicKey } from './topic-keys.ts'
 
 interface ContextSchemas {
   /** The highest id that was ever seen: ids are never given twice. */
@@ -22,7 +21,8 @@ interface ContextSchemas {
 }
 
 export class RegistryState {
-  readonly #subjects = new Map<string, Map<number, StoredSchema>>()
+  /** The histories of the subjects. */
+  readonly #subjects = new Map<string, StoredSchema[]>()
   readonly #contexts = new Map<string, ContextSchemas>()
   /** By the GUID without dashes. */
   readonly #byGuid = new Map<string, Set<StoredSchema>>()
@@ -32,13 +32,32 @@ export class RegistryState {
   readonly associations = new Map<string, Association>()
   /** All forms in which a key was written, by its meaning. */
   readonly #keyForms = new Map<string, Set<string>>()
+  /** The memory of each record by the meaning of its key, and the sum. */
+  readonly #sizes = new Map<string, number>()
+  #bytes = 0
+
+  /** About how much memory the state takes. */
+  get bytes(): number {
+    return this.#bytes
+  }
+
+  /** The part of `bytes` that the record with this key has. */
+  bytesOf(keyText: string): number {
+    const key = parseKey(keyText)
+    return key === null ? 0 : (this.#sizes.get(meaningOf(key)) ?? 0)
+  }
 
   apply(keyText: string, valueText: string | null): void {
     const key = parseKey(keyText)
-    if (key === null || key.kind === 'NOOP') return
+    if (key === null) return
     const value = valueText === null ? null : parseObject(valueText)
     if (valueText !== null && value === null) return
+    if (key.kind === 'NOOP') {
+      this.#applyHighestId(key.subject, value?.['id'])
+      return
+    }
     this.#noteForm(key, keyText, valueText === null)
+    this.#noteSize(key, value === null ? 0 : memoryOf(keyText, value))
     const subject = normalSubject(key.subject)
     switch (key.kind) {
       case 'SCHEMA':
@@ -63,8 +82,26 @@ export class RegistryState {
     }
   }
 
-  #noteForm({ kind, subject, version }: TopicKey, text: string, isRemoval: boolean): void {
-    const meaning = `${kind}/${version}/${subject}`
+  #applyHighestId(subject: string, id: unknown): void {
+    if (!subject.startsWith(HIGHEST_ID_PREFIX) || typeof id !== 'number') return
+    const context = this.#context(subject.slice(HIGHEST_ID_PREFIX.length))
+    context.maxId = Math.max(context.maxId, id)
+  }
+
+  /** The record that goes with each permanent deletion: compaction removes all other traces of an id. */
+  highestIdRecord(context: string): RegistryRecord {
+    return { key: highestIdKey(context), value: JSON.stringify({ id: this.nextId(context) - 1 }) }
+  }
+
+  #noteSize(key: TopicKey, bytes: number): void {
+    const meaning = meaningOf(key)
+    this.#bytes += bytes - (this.#sizes.get(meaning) ?? 0)
+    if (bytes > 0) this.#sizes.set(meaning, bytes)
+    else this.#sizes.delete(meaning)
+  }
+
+  #noteForm(key: TopicKey, text: string, isRemoval: boolean): void {
+    const meaning = meaningOf(key)
     const forms = this.#keyForms.get(meaning) ?? new Set()
     if (isRemoval) forms.delete(text)
     else forms.add(text)
@@ -75,35 +112,33 @@ export class RegistryState {
   /** Records that remove what this key means, in whatever bytes it was written. */
   removals(text: string): RegistryRecord[] {
     const key = parseKey(text)
-    const meaning = key === null ? '' : `${key.kind}/${key.version}/${key.subject}`
+    const meaning = key === null ? '' : meaningOf(key)
     const forms = this.#keyForms.get(meaning) ?? new Set([text])
     return [...forms].map(form => ({ key: form, value: null }))
   }
 
   #applySchema(subject: string, version: number, value: Record<string, unknown> | null): void {
-    const versions = this.#subjects.get(subject) ?? new Map<number, StoredSchema>()
-    const before = versions.get(version)
+    let history = this.#subjects.get(subject) ?? []
+    const at = placeOf(history, version)
+    const before = history[at]?.version === version ? history[at] : undefined
     if (before !== undefined) this.#forget(before)
-    if (value === null) {
-      versions.delete(version)
-      if (versions.size === 0) this.#subjects.delete(subject)
-      return
-    }
-    const schema = storedSchema(subject, version, value)
-    versions.set(version, schema)
-    this.#subjects.set(subject, versions)
-    this.#remember(schema)
+    const added = value === null ? [] : [storedSchema(subject, version, value)]
+    if (at === history.length) history.push(...added)
+    else history = history.toSpliced(at, before === undefined ? 0 : 1, ...added)
+    if (history.length === 0) this.#subjects.delete(subject)
+    else this.#subjects.set(subject, history)
+    for (const schema of added) this.#remember(schema)
   }
 
   #softDelete(subject: string, upTo: number): void {
-    const versions = this.#subjects.get(subject)
-    for (const schema of [...(versions?.values() ?? [])]) {
-      if (schema.version > upTo || schema.deleted) continue
+    const history = this.#subjects.get(subject)?.map(schema => {
+      if (schema.version > upTo || schema.deleted) return schema
       this.#forget(schema)
-      const deleted = { ...schema, deleted: true }
-      versions?.set(schema.version, deleted)
+      const deleted = softDeleted(schema)
       this.#remember(deleted)
-    }
+      return deleted
+    })
+    if (history !== undefined) this.#subjects.set(subject, history)
   }
 
   #context(name: string): ContextSchemas {
@@ -146,17 +181,31 @@ export class RegistryState {
 
   /** Versions of a subject, in their order; those that are soft-deleted only if asked for. */
   versions(subject: string, withDeleted = false): StoredSchema[] {
-    const all = [...(this.#subjects.get(normalSubject(subject))?.values() ?? [])]
-    return all
-      .filter(schema => withDeleted || !schema.deleted)
-      .sort((a, b) => a.version - b.version)
+    return this.history(subject).filter(schema => withDeleted || !schema.deleted)
+  }
+
+  /** All versions in their order, not copied. A new last version is appended; any other change makes a new array. */
+  history(subject: string): readonly StoredSchema[] {
+    return this.#subjects.get(normalSubject(subject)) ?? []
+  }
+
+  /** The newest version that is not soft-deleted. */
+  latest(subject: string): StoredSchema | undefined {
+    return this.history(subject).findLast(schema => !schema.deleted)
+  }
+
+  /** The version with this number, even if it is soft-deleted. */
+  version(subject: string, version: number): StoredSchema | undefined {
+    const history = this.history(subject)
+    const found = history[placeOf(history, version)]
+    return found?.version === version ? found : undefined
   }
 
   /** Sorted; those with a version that is not soft-deleted, unless told otherwise. */
   subjects(prefix: string, withDeleted = false): string[] {
     return [...this.#subjects.keys()]
       .filter(subject => hasPrefix(subject, prefix))
-      .filter(subject => this.versions(subject, withDeleted).length > 0)
+      .filter(subject => withDeleted || this.latest(subject) !== undefined)
       .sort()
   }
 
@@ -189,7 +238,7 @@ export class RegistryState {
 
   /** Every version of every subject, also deleted ones. */
   *all(): Generator<StoredSchema> {
-    for (const versions of this.#subjects.values()) yield* versions.values()
+    for (const versions of this.#subjects.values()) yield* versions
   }
 
   /** Schemas that refer to a version of a subject, or to any; in all contexts. */
@@ -203,6 +252,22 @@ export class RegistryState {
       ),
     )
   }
+}
+
+function meaningOf({ kind, version, subject }: TopicKey): string {
+  return `${kind}/${version}/${subject}`
+}
+
+/** The index of the first version that is not lower. */
+function placeOf(history: readonly StoredSchema[], version: number): number {
+  let low = 0
+  let high = history.length
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if ((history[middle] as StoredSchema).version < version) low = middle + 1
+    else high = middle
+  }
+  return low
 }
 
 function contentKey(schema: Pick<StoredSchema, 'schemaType' | 'guid'>): string {
@@ -227,26 +292,4 @@ function parseObject(text: string): Record<string, unknown> | null {
 function configOf(value: Record<string, unknown>): SubjectConfig {
   const { subject: _, ...config } = value
   return config as SubjectConfig
-}
-
-function storedSchema(
-  subject: string,
-  version: number,
-  value: Record<string, unknown>,
-): StoredSchema {
-  const content = {
-    schema: String(value['schema'] ?? ''),
-    references: (value['references'] ?? []) as Reference[],
-    metadata: (value['metadata'] ?? null) as StoredSchema['metadata'],
-    ruleSet: (value['ruleSet'] ?? null) as StoredSchema['ruleSet'],
-  }
-  return {
-    subject,
-    version,
-    id: Number(value['id']),
-    schemaType: (value['schemaType'] ?? 'AVRO') as SchemaType,
-    ...content,
-    deleted: value['deleted'] === true,
-    guid: guidOf(content),
-  }
 }

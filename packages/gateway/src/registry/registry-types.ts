@@ -41,6 +41,8 @@ export interface StoredSchema {
   readonly deleted: boolean
   /** The same for the same schema in every registry. */
   readonly guid: string
+  /** The digest of `schema` alone. Reading a long `schema` makes a new string each time. */
+  readonly textDigest: string
 }
 
 export const LEVELS = [

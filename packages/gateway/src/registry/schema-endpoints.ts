@@ -9,6 +9,9 @@ import { contentResponse, schemaText, versionResponse } from './schema-response.
 import type { SchemaTopic } from './schema-topic.ts'
 import { contextOf } from './subject-name.ts'
 
+/** @limit Schema registry | Response of `GET /schemas` | characters | The request is refused with status 422; `offset` and `limit` ask for a part of the list. */
+export const MAX_LIST_CHARS = 32 * 1024 * 1024
+
 /** All versions with the id of the path, at least one. Throws RegistryError. */
 function schemasOf(state: RegistryState, call: ApiCall): StoredSchema[] {
   const id = call.number('id')
@@ -101,7 +104,14 @@ const listSchemas: Endpoint = async ({ topic }, call) => {
       rule => rule.type === ruleType,
     )
   const wanted = ruleType === undefined ? schemas : schemas.filter(hasRule)
-  return call.page(wanted).map(schema => versionResponse(state, schema))
+  let chars = 0
+  return call.page(wanted).map(schema => {
+    const response = versionResponse(state, schema)
+    chars += JSON.stringify(response).length
+    if (chars <= MAX_LIST_CHARS) return response
+    const message = `the list has more than ${MAX_LIST_CHARS} characters: ask for parts of it with offset and limit`
+    throw refusal('schema too large', message)
+  })
 }
 
 export const SCHEMA_ENDPOINTS: Readonly<Record<string, Endpoint>> = {

@@ -1,7 +1,7 @@
 // A version of a subject as clients are told of it: empty members are left out.
 
 import { parseSchema, type SchemaType } from '@weir/schemas'
-import { sourceOf } from './registration.ts'
+import { sourceOf } from './references.ts'
 import type { RegistryState } from './registry-state.ts'
 import type { StoredSchema } from './registry-types.ts'
 

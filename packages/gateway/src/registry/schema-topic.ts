@@ -17,8 +17,9 @@ import {
   OFFSET_LATEST,
 } from '@weir/client'
 import { type Env, errorMessage } from '@weir/core'
-import { KafkaError } from '@weir/protocol'
+import { KafkaError, RECORD_BATCH_HEADER_BYTES } from '@weir/protocol'
 import { RegistryError, refusal } from './registry-error.ts'
+import { checkRoom, MAX_CHANGE_BYTES } from './registry-room.ts'
 import { RegistryState } from './registry-state.ts'
 import type { RegistryRecord } from './registry-types.ts'
 import { isFenced, TopicWriter } from './topic-writer.ts'
@@ -106,7 +107,14 @@ export class SchemaTopic {
   /** Everything that was committed before the call. Throws RegistryError. */
   async read(): Promise<RegistryState> {
     try {
-      await this.#catchUp()
+      await this.#catchUp().catch((error: unknown) => {
+        const isGone =
+          error instanceof KafkaError && error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION'
+        if (!isGone) throw error
+        // The topic was deleted after its metadata was fetched.
+        this.#cluster.forgetTopic(SCHEMAS_TOPIC)
+        return this.#catchUp()
+      })
     } catch (error) {
       throw storeError(error)
     }
@@ -135,6 +143,7 @@ export class SchemaTopic {
         this.#lastWritten = NONE_WRITTEN
         const { records, response } = await decide(this.#state)
         if (records.length === 0) return response
+        checkRoom(this.#state, records)
         decided = { response }
         const endOffset = await this.#writer.write(records, end => {
           this.#lastWritten = { offset: end - 1, isRead: false }
@@ -148,7 +157,9 @@ export class SchemaTopic {
       } catch (error) {
         if (error instanceof RegistryError) throw error
         this.#writer.forget()
-        const isOpen = isFenced(error) || this.#lastWritten !== NONE_WRITTEN
+        const isTooLarge = error instanceof KafkaError && error.errorName === 'MESSAGE_TOO_LARGE'
+        if (isTooLarge) await this.#allowLargeChanges()
+        const isOpen = isTooLarge || isFenced(error) || this.#lastWritten !== NONE_WRITTEN
         if (!isOpen || clock.monotonicMs() > deadlineMs) throw storeError(error)
         log.debug('another node writes schemas, or does not answer: trying again', {
           waitMs,
@@ -156,6 +167,17 @@ export class SchemaTopic {
         })
         await clock.sleep(random.below(waitMs))
       }
+    }
+  }
+
+  /** The topic keeps the cluster's limit until a change needs more. Throws RegistryError. */
+  async #allowLargeChanges(): Promise<void> {
+    const topic = { type: 'topic', name: SCHEMAS_TOPIC } as const
+    const value = String(MAX_CHANGE_BYTES + RECORD_BATCH_HEADER_BYTES)
+    try {
+      await alterConfigs(this.#cluster, topic, [{ name: 'max.message.bytes', value }])
+    } catch (error) {
+      throw storeError(error)
     }
   }
 

@@ -2,7 +2,8 @@
 
 import { type ApiCall, type Endpoint, PlainText } from './api-call.ts'
 import { deleteSubject, deleteVersion } from './deletion.ts'
-import { conflictsOf, lookUp, register } from './registration.ts'
+import { conflictsOf, lookUp } from './registration.ts'
+import { registerInTurn } from './registration-turns.ts'
 import { refusal } from './registry-error.ts'
 import type { RegistryState } from './registry-state.ts'
 import type { StoredSchema } from './registry-types.ts'
@@ -90,13 +91,9 @@ function visibleBody(call: ApiCall): SchemaBody {
 }
 
 const postVersion: Endpoint = async ({ topic, examiner }, call) => {
-  const body = visibleBody(call)
   const options = { normalize: call.flag('normalize') }
-  const schema = await topic.change(async state => {
-    const registration = await register({ state, examiner, subject: call.subject }, body, options)
-    return { records: registration.records, response: registration.schema }
-  })
-  const { subject: _, deleted: __, ...response } = versionResponse(await topic.read(), schema)
+  const schema = await registerInTurn({ topic, examiner }, call.subject, visibleBody(call), options)
+  const { subject: _, deleted: __, ...response } = versionResponse(topic.replayed, schema)
   return response
 }
 

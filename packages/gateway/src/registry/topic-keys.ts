@@ -22,6 +22,16 @@ export function contextKey(context: string): string {
   return JSON.stringify({ keytype: 'CONTEXT', tenant: 'default', context, magic: 0 })
 }
 
+export const HIGHEST_ID_PREFIX = 'weir-highest-id:'
+
+/**
+ * The key of the record with the highest id that a context has given. It is a NOOP, which other registries skip, and
+ * its subject keeps compaction from taking it for one of theirs.
+ */
+export function highestIdKey(context: string): string {
+  return subjectKey('NOOP', `${HIGHEST_ID_PREFIX}${context}`)
+}
+
 export function associationKey(resourceId: string, associationType: string): string {
   return JSON.stringify({
     keytype: 'WEIR_ASSOCIATION',

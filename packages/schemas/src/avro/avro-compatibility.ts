@@ -3,8 +3,9 @@
 
 import { type Incompatibility, Reasons } from '../errors.ts'
 import { PairVerdicts } from '../pair-verdicts.ts'
-import type { AvroField, AvroNamedType, AvroRecord, AvroType } from './avro-types.ts'
-import { describe } from './avro-types.ts'
+import type { StepBudget } from '../step-budget.ts'
+import type { AvroField, AvroNamedType, AvroRecord, AvroType, AvroUnion } from './avro-types.ts'
+import { describe, fullName } from './avro-types.ts'
 
 /** The other types of data that a reader's type can read. */
 const PROMOTIONS: Readonly<Record<string, readonly string[]>> = {
@@ -15,47 +16,96 @@ const PROMOTIONS: Readonly<Record<string, readonly string[]>> = {
   bytes: ['string'],
 }
 
-export function avroIncompatibilities(reader: AvroType, writer: AvroType): Incompatibility[] {
+/** What the look at a pair of types costs, and one with a verdict that is kept. */
+const PAIR_STEPS = 2
+const VERDICT_STEPS = 8
+
+/** What all parts of one comparison share. */
+interface Comparison {
+  readonly verdicts: PairVerdicts<AvroType>
+  readonly budget: StepBudget
+}
+
+export function avroIncompatibilities(
+  reader: AvroType,
+  writer: AvroType,
+  budget: StepBudget,
+): Incompatibility[] {
   const reasons = new Reasons()
-  const verdicts = new PairVerdicts<AvroType>()
-  const isFit = verdicts.settle(() => canRead(verdicts, reader, writer))
-  if (!isFit) new AvroResolution(reasons, verdicts).check(reader, writer, '')
+  const comparison = { verdicts: new PairVerdicts<AvroType>(), budget }
+  const isFit = comparison.verdicts.settle(() => canRead(comparison, reader, writer))
+  if (!isFit) new AvroResolution(reasons, comparison, true).check(reader, writer, '')
   return reasons.found
 }
 
-function canRead(verdicts: PairVerdicts<AvroType>, reader: AvroType, writer: AvroType): boolean {
-  return verdicts.decide(reader, writer, () => {
+function canRead(comparison: Comparison, reader: AvroType, writer: AvroType): boolean {
+  comparison.budget.spend(VERDICT_STEPS)
+  return comparison.verdicts.decide(reader, writer, () => {
     const reasons = new Reasons()
-    new AvroResolution(reasons, verdicts).check(reader, writer, '')
+    new AvroResolution(reasons, comparison, false).check(reader, writer, '')
     return reasons.found.length === 0
   })
 }
 
+/** The indexes of a union's branches by `.` and full name, by name and alias, and under '' those without a name. */
+const branchIndexes = new WeakMap<AvroUnion, Map<string, number[]>>()
+
+function branchesCalled(union: AvroUnion, name: string): readonly number[] {
+  let byName = branchIndexes.get(union)
+  if (byName === undefined) {
+    byName = new Map()
+    for (const [index, branch] of union.branches.entries()) {
+      const names = isNamed(branch)
+        ? [`.${fullName(branch)}`, branch.name, ...branch.aliases.map(alias => alias.name)]
+        : ['']
+      for (const each of names) {
+        const indexes = byName.get(each) ?? []
+        indexes.push(index)
+        byName.set(each, indexes)
+      }
+    }
+    branchIndexes.set(union, byName)
+  }
+  return byName.get(name) ?? []
+}
+
 class AvroResolution {
   readonly #reasons: Reasons
-  readonly #verdicts: PairVerdicts<AvroType>
+  readonly #comparison: Comparison
+  /** Whether the reasons are shown to somebody, or only counted. */
+  readonly #explains: boolean
   /** Pairs that were looked at here: a type may contain itself. */
   readonly #seen = new Map<AvroType, Set<AvroType>>()
 
-  constructor(reasons: Reasons, verdicts: PairVerdicts<AvroType>) {
+  constructor(reasons: Reasons, comparison: Comparison, explains: boolean) {
     this.#reasons = reasons
-    this.#verdicts = verdicts
+    this.#comparison = comparison
+    this.#explains = explains
   }
 
   check(reader: AvroType, writer: AvroType, path: string): void {
+    this.#comparison.budget.spend(PAIR_STEPS)
     const known = this.#seen.get(reader) ?? new Set()
     if (known.has(writer)) return
     this.#seen.set(reader, known.add(writer))
     if (writer.kind === 'union') {
       for (const branch of writer.branches) this.check(reader, branch, path)
     } else if (reader.kind === 'union') {
-      if (reader.branches.some(branch => canRead(this.#verdicts, branch, writer))) return
-      this.#reasons.add(
-        path,
-        'type',
-        `nothing in the ${describe(reader)} reads ${describe(writer)}`,
-      )
+      this.#checkUnion(reader, writer, path)
     } else this.#checkSingle(reader, writer, path)
+  }
+
+  /** Only branches with the writer's name can read it; the one with its full name is tried first. */
+  #checkUnion(reader: AvroUnion, writer: AvroType, path: string): void {
+    const names = isNamed(writer) ? [`.${fullName(writer)}`, writer.name] : ['']
+    const branchAt = (index: number) => reader.branches[index] as AvroType
+    const lists = names.map(name => branchesCalled(reader, name))
+    const reads = (index: number) => canRead(this.#comparison, branchAt(index), writer)
+    if (lists.some(indexes => indexes.some(reads))) return
+    this.#reasons.add(path, 'type', `nothing in the ${describe(reader)} reads ${describe(writer)}`)
+    if (!this.#explains || writer.kind === 'primitive') return
+    const meant = lists.flat().find(index => branchAt(index).kind === writer.kind)
+    if (meant !== undefined) this.check(branchAt(meant), writer, `${path}/${meant}`)
   }
 
   #checkSingle(reader: AvroType, writer: AvroType, path: string): void {
@@ -79,6 +129,7 @@ class AvroResolution {
   }
 
   #checkNamed(reader: AvroNamedType, writer: AvroNamedType, path: string): void {
+    this.#comparison.budget.spend(reader.aliases.length)
     const isSameName =
       reader.name === writer.name || reader.aliases.some(alias => alias.name === writer.name)
     if (!isSameName) {
@@ -95,7 +146,9 @@ class AvroResolution {
       const message = `fixed '${reader.name}' has ${reader.size} bytes, the data ${writer.size}`
       this.#reasons.add(`${path}/size`, 'size', message)
     } else if (reader.kind === 'enum' && writer.kind === 'enum' && reader.default === undefined) {
-      const missing = writer.symbols.filter(symbol => !reader.symbols.includes(symbol))
+      this.#comparison.budget.spend(reader.symbols.length + writer.symbols.length)
+      const symbols = new Set(reader.symbols)
+      const missing = writer.symbols.filter(symbol => !symbols.has(symbol))
       if (missing.length === 0) return
       const message = `enum '${reader.name}' lacks ${missing.join(', ')} and has no default`
       this.#reasons.add(`${path}/symbols`, 'symbols', message)
@@ -103,8 +156,10 @@ class AvroResolution {
   }
 
   #checkFields(reader: AvroRecord, writer: AvroRecord, path: string): void {
+    this.#comparison.budget.spend(writer.fields.length)
     const written = new Map<string, AvroField>(writer.fields.map(field => [field.name, field]))
     for (const [index, field] of reader.fields.entries()) {
+      this.#comparison.budget.spend(1 + field.aliases.length)
       const name = [field.name, ...field.aliases].find(each => written.has(each))
       const source = name === undefined ? undefined : written.get(name)
       const at = `${path}/fields/${index}`

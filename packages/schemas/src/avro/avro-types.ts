@@ -76,6 +76,8 @@ export function fullName({ name, namespace }: AvroName): string {
   return namespace === '' ? name : `${namespace}.${name}`
 }
 
+const MAX_DESCRIBED_BRANCHES = 10
+
 /** The name of a type for messages: 'record shop.User', 'string'. */
 export function describe(type: AvroType): string {
   switch (type.kind) {
@@ -85,8 +87,11 @@ export function describe(type: AvroType): string {
     case 'enum':
     case 'fixed':
       return `${type.kind} ${fullName(type)}`
-    case 'union':
-      return `union of ${type.branches.map(describe).join(', ')}`
+    case 'union': {
+      const shown = type.branches.slice(0, MAX_DESCRIBED_BRANCHES).map(describe)
+      const more = type.branches.length - shown.length
+      return `union of ${shown.join(', ')}${more > 0 ? ` and ${more} more` : ''}`
+    }
     default:
       return type.kind
   }

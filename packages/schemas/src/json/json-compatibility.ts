@@ -3,6 +3,8 @@
 
 import { type Incompatibility, Reasons } from '../errors.ts'
 import { PairVerdicts } from '../pair-verdicts.ts'
+import type { StepBudget } from '../step-budget.ts'
+import { Branches } from './json-branches.ts'
 import {
   boundOf,
   elementAt,
@@ -11,10 +13,12 @@ import {
   members,
   names,
   numberOf,
+  OPAQUE,
   otherElements,
   ownElements,
   propertyOf,
   typesOf,
+  weightOf,
 } from './json-keywords.ts'
 import { follow } from './json-references.ts'
 import type { JsonSchemaDocument, Located } from './json-schema.ts'
@@ -24,10 +28,10 @@ import { isArray, isObject, type JsonObject, type JsonValue, printJson } from '.
 export function jsonIncompatibilities(
   reader: JsonSchemaDocument,
   writer: JsonSchemaDocument,
-  isLenient: boolean,
+  { isLenient, budget }: { readonly isLenient: boolean; readonly budget: StepBudget },
 ): Incompatibility[] {
   const verdicts = new PairVerdicts<JsonValue>()
-  const comparison = new JsonComparison(verdicts, isLenient)
+  const comparison = new JsonComparison(verdicts, isLenient, budget)
   const pair = { reader: reader.located, writer: writer.located, path: '' }
   if (verdicts.settle(() => comparison.isCovered(pair))) return []
   const reasons = new Reasons()
@@ -51,31 +55,21 @@ interface Demand {
   readonly pairs?: readonly Pair[]
 }
 
-/** Keywords that are met only by the same text. */
-const OPAQUE = [
-  'contains',
-  'dependencies',
-  'dependentRequired',
-  'dependentSchemas',
-  'else',
-  'if',
-  'maxContains',
-  'minContains',
-  'then',
-  'unevaluatedItems',
-  'unevaluatedProperties',
-]
-
 class JsonComparison {
   readonly #verdicts: PairVerdicts<JsonValue>
   readonly #isLenient: boolean
+  readonly #budget: StepBudget
+  readonly #branches: Branches
 
-  constructor(verdicts: PairVerdicts<JsonValue>, isLenient: boolean) {
+  constructor(verdicts: PairVerdicts<JsonValue>, isLenient: boolean, budget: StepBudget) {
+    this.#budget = budget
+    this.#branches = new Branches(budget)
     this.#verdicts = verdicts
     this.#isLenient = isLenient
   }
 
   isCovered(pair: Pair): boolean {
+    this.#budget.spend(1)
     const reader = follow(pair.reader)
     const writer = follow(pair.writer)
     if (writer.value === false || reader.value === true) return true
@@ -87,9 +81,9 @@ class JsonComparison {
   /** By the schema's own keywords, by one part of its `allOf`, or by each branch of its alternatives. */
   #isImplied(pair: Pair, writer: Located): boolean {
     if (this.#unmet({ ...pair, writer }).length === 0) return true
-    const branches = alternatives(writer)
+    const branches = this.#branches.alternatives(writer)
     return (
-      parts(writer, 'allOf').some(part => this.isCovered({ ...pair, writer: part })) ||
+      this.#branches.of(writer, 'allOf').some(part => this.isCovered({ ...pair, writer: part })) ||
       (branches.length > 0 && branches.every(branch => this.isCovered({ ...pair, writer: branch })))
     )
   }
@@ -131,6 +125,7 @@ class JsonComparison {
     const { reader, writer } = pair
     if (!isObject(reader.value)) return []
     const written = isObject(writer.value) ? writer.value : NOTHING_SAID
+    this.#budget.spend(weightOf(reader.value) + weightOf(written))
     const types = typesOf(written)
     const may = (...kinds: JsonType[]) => types.some(type => kinds.includes(type))
     const demands = [...valueDemands(reader.value, written), ...this.#combined(pair)]
@@ -146,7 +141,7 @@ class JsonComparison {
   #combined(pair: Pair): Demand[] {
     const { reader, writer, path } = pair
     const demands: Demand[] = []
-    const all = parts(reader, 'allOf')
+    const all = this.#branches.of(reader, 'allOf')
     if (all.length > 0) {
       const pairs = all.map((part, index) => ({
         reader: part,
@@ -156,7 +151,7 @@ class JsonComparison {
       demands.push({ keyword: 'allOf', message: 'a part of allOf is not met', pairs })
     }
     for (const keyword of ['anyOf', 'oneOf']) {
-      const branches = parts(reader, keyword)
+      const branches = this.#branches.of(reader, keyword)
       if (branches.length === 0) continue
       const isMet = this.#hasBranchFor(branches, writer, path)
       demands.push({ keyword, isMet, message: `no branch of ${keyword} accepts all of the data` })
@@ -177,24 +172,15 @@ class JsonComparison {
   }
 
   #hasBranchFor(branches: readonly Located[], writer: Located, path: string): boolean {
-    if (branches.some(branch => this.isCovered({ reader: branch, writer, path }))) return true
-    const written = [...alternatives(writer), ...byType(writer)]
+    const accepts = (branch: Located) => this.isCovered({ reader: branch, writer, path })
+    if (this.#branches.some(branches, writer, accepts)) return true
+    const written = [...this.#branches.alternatives(writer), ...byType(writer)]
     return written.length > 0 && written.every(each => this.#hasBranchFor(branches, each, path))
   }
 }
 
 const PROPERTY = /\/properties\/[^/]*$/
 const NOTHING_SAID: JsonObject = new Map()
-
-function parts({ value, document }: Located, keyword: string): Located[] {
-  const list = isObject(value) ? value.get(keyword) : undefined
-  return isArray(list) ? list.map(each => ({ value: each, document })) : []
-}
-
-function alternatives(schema: Located): Located[] {
-  const any = parts(schema, 'anyOf')
-  return any.length > 0 ? any : parts(schema, 'oneOf')
-}
 
 /** A schema of several types as one for each. */
 function byType({ value, document }: Located): Located[] {
@@ -362,10 +348,10 @@ function objectDemands(
       path: `${pair.path}/propertyNames`,
     })
   }
-  const known = names(writer, 'required')
+  const known = new Set(names(writer, 'required'))
   const missing = names(reader, 'required').filter(name => {
     const property = own.get(name)
-    return !known.includes(name) && !(isObject(property) && property.has('default'))
+    return !known.has(name) && !(isObject(property) && property.has('default'))
   })
   return [
     { keyword: 'properties', message: 'properties are not taken any more', pairs },

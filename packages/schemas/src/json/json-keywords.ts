@@ -1,6 +1,13 @@
 // The keywords of a JSON Schema in one form, whatever draft it is written in.
 
-import { isArray, isObject, JsonNumber, type JsonObject, type JsonValue } from './json-text.ts'
+import {
+  isArray,
+  isObject,
+  JsonNumber,
+  type JsonObject,
+  type JsonValue,
+  printJson,
+} from './json-text.ts'
 
 export const ALL_TYPES = [
   'null',
@@ -97,4 +104,39 @@ export function names(schema: JsonObject, name: string): readonly string[] {
 /** The schema for a property. Patterns are compared as text and never run. */
 export function propertyOf(schema: JsonObject, name: string): JsonValue {
   return members(schema, 'properties').get(name) ?? schema.get('additionalProperties') ?? true
+}
+
+/** Keywords that are met only by the same text. */
+export const OPAQUE: readonly string[] = [
+  'contains',
+  'dependencies',
+  'dependentRequired',
+  'dependentSchemas',
+  'else',
+  'if',
+  'maxContains',
+  'minContains',
+  'then',
+  'unevaluatedItems',
+  'unevaluatedProperties',
+]
+
+const PRINTED = [...OPAQUE, 'const', 'enum', 'pattern']
+const COUNTED = ['properties', 'patternProperties', 'required', 'items', 'prefixItems', 'allOf']
+const SCHEMA_STEPS = 5
+const CHARS_PER_STEP = 16
+const weights = new WeakMap<JsonObject, number>()
+
+/** The steps that a look at the schema's own keywords takes, without the schemas in them. */
+export function weightOf(schema: JsonObject): number {
+  let weight = weights.get(schema)
+  if (weight !== undefined) return weight
+  weight = SCHEMA_STEPS
+  for (const [name, value] of schema) {
+    if (PRINTED.includes(name)) weight += printJson(value).length / CHARS_PER_STEP
+    if (COUNTED.includes(name))
+      weight += isObject(value) ? value.size : isArray(value) ? value.length : 0
+  }
+  weights.set(schema, weight)
+  return weight
 }

@@ -19,8 +19,8 @@ export class JsonNumber {
 export type JsonObject = ReadonlyMap<string, JsonValue>
 export type JsonValue = null | boolean | string | JsonNumber | readonly JsonValue[] | JsonObject
 
-/** Real schemas are some ten levels deep. */
-const MAX_DEPTH = 200
+/** @limit Schema registry | Nesting of an Avro schema or a JSON Schema | levels | The request is refused with status 422. */
+export const MAX_DEPTH = 200
 
 export function isObject(value: JsonValue | undefined): value is JsonObject {
   return value instanceof Map

@@ -19,7 +19,8 @@ import type {
   ProtoType,
 } from './proto-types.ts'
 
-const MAX_DEPTH = 100
+/** @limit Schema registry | Nesting of a Protobuf schema | levels | The request is refused with status 422. */
+export const MAX_DEPTH = 100
 const MAX_FIELD_NUMBER = 536_870_911
 
 /** Throws SchemaError. */

@@ -240,3 +240,17 @@ t.test('nodes that register at the same time never give one id to two schemas', 
     t.match(await ask('GET', '/subjects'), { body: answers.map((_, index) => `s${index}`) })
   }
 })
+
+t.test('a schema below the limit is stored, and large metadata is refused', async t => {
+  const weir = await startWeir()
+  t.teardown(() => weir.stop())
+  const { ask } = await openRegistry(t, weir.bootstrap)
+  const fields = Array.from({ length: 30_000 }, (_, index) => ({ name: `f${index}`, type: 'int' }))
+  const large = record(...fields)
+  t.match(await ask('POST', '/subjects/a/versions', large), { status: 200, body: { id: 1 } })
+  t.match(await ask('POST', '/subjects/a', large), { status: 200, body: { version: 1 } })
+  t.match(await ask('DELETE', '/subjects/a/versions/1'), { status: 200 })
+  const metadata = { properties: { a: 'x'.repeat(3_000_000) } }
+  t.match(await ask('POST', '/subjects/b/versions', { ...record(), metadata }), { status: 422 })
+  t.match(await ask('PUT', '/config/b', { defaultMetadata: metadata }), { status: 422 })
+})
