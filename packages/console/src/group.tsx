@@ -57,6 +57,11 @@ const BAD: ReadonlySet<string> = new Set([
   'lag unknown',
 ])
 
+function toneOf({ status, lostRecords }: Group): string {
+  if (BAD.has(status) || lostRecords > 0) return 'bad'
+  return status === 'caught up' || status === 'catching up' ? 'good' : 'warn'
+}
+
 /** The answer to "does it catch up?". */
 function sentence(group: Group): string {
   const { status, readsPerSecond, getsPerSecond, caughtUpMs, records } = group
@@ -64,6 +69,7 @@ function sentence(group: Group): string {
   if (status === 'lag unknown') {
     return `The lag of ${group.unknownPartitions?.join(', ')} is unknown, because no leader responds. The totals leave it out.`
   }
+  if (records === 0 && group.lostRecords > 0) return 'No records are left to read.'
   if (status === 'caught up') return records === 0 ? 'Everything is read.' : `${pace}: it keeps up.`
   if (status === 'nobody reads') {
     return `${plural(records, 'record')} wait and nobody reads them. Start a member of the group.`
@@ -74,6 +80,7 @@ function sentence(group: Group): string {
   if (caughtUpMs !== null) return `${pace}: at this pace it has caught up ${ago(caughtUpMs)}.`
   if (status === 'behind')
     return 'It has committed too little in the last 5 minutes to tell its pace.'
+  if ((readsPerSecond ?? 0) > getsPerSecond) return `${pace}: it catches up very slowly.`
   return `${pace}: at this pace it never catches up. More members help, up to one a partition.`
 }
 
@@ -99,9 +106,9 @@ export function GroupPage({ name }: { readonly name: string }) {
         </h1>
         {group !== null && (
           <span class="facts">
-            <b class={BAD.has(group.status) ? 'bad' : 'good'}>
+            <b class={toneOf(group)}>
               {BAD.has(group.status) ? '▲ ' : ''}
-              {group.status}
+              {group.lostRecords > 0 ? 'lost records' : group.status}
             </b>
             <span class="muted">
               {' · '}

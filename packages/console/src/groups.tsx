@@ -100,7 +100,11 @@ export function GroupTable(props: {
                   </Link>
                 </td>
                 <td class="number" data-label="behind">
-                  <Behind ms={groups.behindMs[index] ?? 0} />
+                  {(groups.unknownPartitions[index]?.length ?? 0) > 0 ? (
+                    <b class="warn">▲ unknown</b>
+                  ) : (
+                    <Behind ms={groups.behindMs[index] ?? 0} />
+                  )}
                 </td>
                 <td class="number" data-label="to read">
                   {(groups.unknownPartitions[index]?.length ?? 0) > 0 ? 'at least ' : ''}

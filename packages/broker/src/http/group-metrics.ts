@@ -7,8 +7,10 @@
 import type { Sample, Samples } from '@weir/core/metrics'
 import type { FetchedGroup, FetchedTopic } from '@weir/groups'
 import {
+  batchAttributes,
   batchBaseTimestamp,
   batchLastOffset,
+  isControl,
   type ListGroupsResponse,
   RECORD_BATCH_HEADER_BYTES,
   records,
@@ -195,7 +197,8 @@ class TimestampReader {
         const batch = Buffer.concat(result.chunks)
         result.release()
         if (batch.length < RECORD_BATCH_HEADER_BYTES) return null
-        const timestampMs = firstTimestamp(batch, fetchOffset)
+        const isMarker = isControl(batchAttributes(batch, 0))
+        const timestampMs = isMarker ? undefined : firstTimestamp(batch, fetchOffset)
         // Records that nobody has read may have been compacted away: then the next batch counts.
         if (timestampMs !== undefined) return timestampMs
         offset = batchLastOffset(batch, 0) + 1

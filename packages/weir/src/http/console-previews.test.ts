@@ -1,5 +1,12 @@
 // Previews of retention changes, and offset resets that wait for the members of a group.
-import { Cluster, commitGroupOffsets, GroupConsumer, Producer, parseAddresses } from '@weir/client'
+import {
+  Cluster,
+  commitGroupOffsets,
+  GroupConsumer,
+  Producer,
+  parseAddresses,
+  TransactionalProducer,
+} from '@weir/client'
 import t from 'tap'
 import { hitsOf, startConsoleNode } from '../testing/console-node.ts'
 import { until } from '../testing/queue-kit.ts'
@@ -75,4 +82,23 @@ t.test('a waiting reset is listed with its deadline until it is cancelled', asyn
   await member.close()
   own.close()
   cluster.close()
+})
+
+t.test('a loss is first on the Overview, and a marker is no unread record', async t => {
+  const cluster = new Cluster(node.env, { bootstrap: parseAddresses(node.address) ?? [] })
+  t.teardown(() => cluster.close())
+  await createTopic('purged', {})
+  await commitGroupOffsets(cluster, 'late', [{ topic: 'purged', partition: 0, offset: 100 }])
+  await ask('POST', 'topics/purged/purge')
+  t.match((await ask('GET', 'overview')).body.findings[0], { text: /late has lost 400 records/ })
+
+  const producer = new TransactionalProducer(cluster, { transactionalId: 'payer' })
+  await producer.init()
+  const records = [{ timestamp: Date.now(), key: null, value: 'x' }]
+  await producer.send([{ topic: 'purged', partition: 0, records }])
+  await producer.commit()
+  await commitGroupOffsets(cluster, 'late', [{ topic: 'purged', partition: 0, offset: 501 }])
+  const group = async () => (await ask('GET', 'groups/late')).body
+  await until(async () => (await group()).partitions[0].end === '502')
+  t.match(await group(), { records: 0, behindMs: 0, status: 'caught up' })
 })

@@ -5,7 +5,7 @@ import type { Services } from '../../handlers/services.ts'
 import { committedOffsets, listGroups } from '../group-metrics.ts'
 import type { ApiCall } from './api-call.ts'
 import { type GroupMember, membersOf } from './group-members.ts'
-import { type PositionQuestion, positionsOf } from './positions.ts'
+import { type Position, type PositionQuestion, positionsOf } from './positions.ts'
 
 export interface PartitionLag {
   readonly topic: string
@@ -102,11 +102,11 @@ function readersOf(members: readonly GroupMember[]): Map<string, GroupMember> {
 function lagOf(
   call: ApiCall,
   { topic, partition, offset }: PositionQuestion,
-  { start, end, timeMs }: { start: number; end: number; timeMs: number },
+  { start, end, timeMs, isDrained = false }: Position,
   readers: ReadonlyMap<string, GroupMember>,
 ): PartitionLag {
   const from = Math.max(start, offset ?? start)
-  const records = Math.max(0, end - from)
+  const records = isDrained ? 0 : Math.max(0, end - from)
   const isBehind = records > 0 && timeMs >= 0
   const retentionMs = isBehind ? retentionOf(call.services, topic) : NO_RETENTION
   return {

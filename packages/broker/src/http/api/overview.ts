@@ -58,12 +58,17 @@ export async function overview(call: ApiCall): Promise<HttpResponse> {
   // What a missing node does to partitions says it all.
   const told = new Set(sick.flatMap(({ nodes = [] }) => nodes))
   const untold = silent.filter(({ nodeId }) => !told.has(nodeId))
+  const slow = parts.flatMap(part => part.slow)
   const findings: Finding[] = [
+    ...groupFindings(
+      slow.filter(group => group.lostRecords > 0),
+      call.nowMs,
+    ),
     ...sick,
     ...(seesNodes ? nodeFindings(services, untold, lastSeen(parts)) : []),
     ...(seesNodes ? diskFindings(parts) : []),
     ...groupFindings(
-      parts.flatMap(({ slow }) => slow),
+      slow.filter(group => group.lostRecords === 0),
       call.nowMs,
     ),
     ...(seesNodes
@@ -102,8 +107,8 @@ function maySee(call: ApiCall, to: string): boolean {
 async function slowGroups(call: ApiCall, groups: readonly GroupLag[]): Promise<SlowGroup[]> {
   const behind = groups
     .map(group => ({ group, row: rowOf(group) }))
-    .filter(({ row }) => row.behindMs > BEHIND_MS)
-    .sort((a, b) => b.row.behindMs - a.row.behindMs)
+    .filter(({ row }) => row.behindMs > BEHIND_MS || row.lostRecords > 0)
+    .sort((a, b) => b.row.lostRecords - a.row.lostRecords || b.row.behindMs - a.row.behindMs)
     .slice(0, MAX_PACES)
   return await Promise.all(
     behind.map(async ({ group, row }) => {
@@ -127,14 +132,16 @@ async function recentPaceOf(call: ApiCall, group: GroupLag): Promise<Pace> {
 }
 
 function groupFindings(groups: readonly SlowGroup[], nowMs: number): Finding[] {
-  const findings = groups.flatMap(group => groupFinding(group, nowMs) ?? [])
+  const findings = groups
+    .toSorted((a, b) => b.lostRecords - a.lostRecords)
+    .flatMap(group => groupFinding(group, nowMs) ?? [])
   const more = findings.length - MAX_GROUP_FINDINGS
   if (more <= 0) return findings
   return [
     ...findings.slice(0, MAX_GROUP_FINDINGS),
     {
       level: 'warn',
-      text: `${more} more ${more === 1 ? 'group is' : 'groups are'} far behind.`,
+      text: `${more} more ${more === 1 ? 'group is' : 'groups are'} far behind or losing records.`,
       sinceMs: null,
       fix: 'Look at the list of groups.',
       to: '/groups',
@@ -149,8 +156,7 @@ function groupFinding(group: SlowGroup, nowMs: number): Finding | null {
   const what = topics.length === 1 ? (topics[0] ?? '') : `${topics.length} topics`
   const fix =
     members === 0 ? 'Start a member, or delete the group.' : 'Add members, or keep records longer.'
-  // Records are only missed by a group that still reads.
-  if (lostRecords > 0 && members > 0) {
+  if (lostRecords > 0) {
     const text = `Group ${name} has lost ${lostRecords} records of ${what}: they were deleted before it read them.`
     return { level: 'bad', text, sinceMs: null, fix, to }
   }
@@ -170,6 +176,10 @@ function groupFinding(group: SlowGroup, nowMs: number): Finding | null {
       fix: 'Look at the log of its members, or restart them.',
       to,
     }
+  }
+  if (members === 0 && behindMs > HOUR_MS) {
+    const text = `Group ${name} has no members and is ${lengthOf(behindMs)} behind on ${what}.`
+    return { level: 'warn', text, sinceMs, fix, to }
   }
   if (status === 'falling behind') {
     const text = `Group ${name} falls behind on ${what}: it is ${lengthOf(behindMs)} behind and reads less than comes in.`

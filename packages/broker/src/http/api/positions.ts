@@ -2,7 +2,7 @@
 // on this node are asked of their leaders, all of a node at once.
 
 import type { HttpResponse } from '@weir/core'
-import { batchBaseTimestamp, records } from '@weir/protocol'
+import { batchAttributes, batchBaseTimestamp, isControl, records } from '@weir/protocol'
 import type { Partition } from '../../partition/partition.ts'
 import { type ApiCall, json } from './api-call.ts'
 import { askNode } from './gather.ts'
@@ -24,10 +24,13 @@ export interface Position {
   /** The time of the record at the offset, or of the next one that still exists; -1 if there is none. */
   readonly timeMs: number
   readonly offsetThen: number | null
+  /** Only transaction markers and gaps lie between the offset and the end. */
+  readonly isDrained?: boolean
 }
 
 /** Timestamps of records, which never change. */
 const MAX_KEPT = 20_000
+const NO_RECORD_LEFT = -2
 /** In larger batches the first timestamp stands for all. */
 const MAX_WALKED_BYTES = 1_048_576
 
@@ -76,14 +79,23 @@ async function positionIn(
   const { log, highWatermark: end } = partition
   const start = log.logStartOffset
   const at = Math.max(start, offset ?? start)
-  const timeMs = at >= end ? -1 : await timestampAt(state.timestamps, partition, at)
-  if (thenMs === undefined) return { start, end, timeMs, offsetThen: null }
+  const found = at >= end ? NO_RECORD_LEFT : await cachedTimestamp(state.timestamps, partition, at)
+  const position = { start, end, timeMs: Math.max(-1, found), isDrained: found === NO_RECORD_LEFT }
+  if (thenMs === undefined) return { ...position, offsetThen: null }
   const then = await log.offsetForTimestamp(thenMs)
-  return { start, end, timeMs, offsetThen: then?.offset ?? end }
+  return { ...position, offsetThen: then?.offset ?? end }
 }
 
 /** -1 if there is none to be read. */
 export async function timestampAt(
+  kept: Map<string, number>,
+  partition: Partition,
+  fromOffset: number,
+): Promise<number> {
+  return Math.max(-1, await cachedTimestamp(kept, partition, fromOffset))
+}
+
+async function cachedTimestamp(
   kept: Map<string, number>,
   partition: Partition,
   fromOffset: number,
@@ -112,13 +124,15 @@ async function readTimestamp(partition: Partition, fromOffset: number): Promise<
     const [batch] = outcome.chunks
     try {
       if (batch === undefined) return -1
-      if (batch.length > MAX_WALKED_BYTES) return batchBaseTimestamp(batch, 0)
-      for (const record of records(batch, 0)) if (record.offset >= offset) return record.timestamp
+      if (batch.length > MAX_WALKED_BYTES) return Math.max(-1, batchBaseTimestamp(batch, 0))
+      for (const record of isControl(batchAttributes(batch, 0)) ? [] : records(batch, 0)) {
+        if (record.offset >= offset) return Math.max(-1, record.timestamp)
+      }
     } finally {
       outcome.release()
     }
-    // The batch was compacted, and nothing is left in it from the offset on.
+    // The batch is a transaction marker, or it was compacted and nothing is left in it from the offset on.
     offset = outcome.endOffset
   }
-  return -1
+  return NO_RECORD_LEFT
 }
