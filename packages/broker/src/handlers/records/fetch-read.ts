@@ -60,7 +60,7 @@ export function answerLimit(
   if (services.quotas.isOff || replicaIdOf(request) >= 0) return limit
   // Small responses with short pauses rather than a large one with a long pause.
   const rate = services.quotas.rateOf(context, 'consumer_byte_rate')
-  return Math.min(limit, Math.max(1, rate * QUOTA_SHARE))
+  return Math.min(limit, Math.max(1, Math.floor(rate * QUOTA_SHARE)))
 }
 
 export class FetchRead {
