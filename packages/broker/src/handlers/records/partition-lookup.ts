@@ -1,14 +1,27 @@
 // What to answer for a partition that this broker does not host, and where its leader is (KIP-951).
 
 import type { ErrorName } from '@weir/protocol'
+import type { Partition } from '../../partition/partition.ts'
 import type { RequestContext } from '../../server/request-context.ts'
-import type { BrokerViews, NodeServices } from '../services.ts'
+import type { BrokerViews, NodeServices, RecordServices } from '../services.ts'
 
 /** A topic as a request names it: by name, or (with an empty name) by id. */
 export interface AskedTopic {
   readonly name: string
   /** Empty in requests that know no ids. */
   readonly topicId: string
+}
+
+/** Undefined if this broker has no replica of the partition. */
+export function partitionOf(
+  services: RecordServices,
+  topic: AskedTopic,
+  index: number,
+): Partition | undefined {
+  const { replicaManager } = services
+  return topic.name === ''
+    ? replicaManager.getPartitionById(topic.topicId, index)
+    : replicaManager.getPartition(topic.name, index)
 }
 
 /** UNKNOWN_... if there is no such partition anywhere, else NOT_LEADER_OR_FOLLOWER. */

@@ -35,10 +35,10 @@ import type { LargeFrame } from '../../server/frame-stream.ts'
 import { DEFERRED, type HandlerResult, type RequestContext } from '../../server/request-context.ts'
 import type { BrokerViews, NodeServices, RecordServices, TransactionServices } from '../services.ts'
 import {
-  type AskedTopic,
   leaderEndpoints,
   leaderHint,
   missingPartitionError,
+  partitionOf,
   wantsLeaderHint,
 } from './partition-lookup.ts'
 import {
@@ -58,6 +58,7 @@ import {
   type PartitionResponse,
 } from './produce-response.ts'
 import { ProduceStream } from './produce-stream.ts'
+import { refuseBatch } from './refused-batches.ts'
 
 type Used = NodeServices & RecordServices & TransactionServices & BrokerViews
 
@@ -93,13 +94,6 @@ export function streamProduce(services: Used, frame: LargeFrame): ProduceStream 
     const message = `records of ${byteCount} bytes, the limit is ${limit}`
     return { error: 'MESSAGE_TOO_LARGE', message }
   })
-}
-
-function partitionOf(services: Used, topic: AskedTopic, index: number): Partition | undefined {
-  const { replicaManager } = services
-  return topic.name === ''
-    ? replicaManager.getPartitionById(topic.topicId, index)
-    : replicaManager.getPartition(topic.name, index)
 }
 
 class ProduceOperation implements AckWaiter, Producer {
@@ -208,11 +202,11 @@ class ProduceOperation implements AckWaiter, Producer {
     }
     const refusal = this.#check(partition, records)
     if (refusal !== null) {
-      this.#failLookup(slot, topic, refusal)
+      this.#failLookup(slot, topic, refuseBatch(this.#context.connection, partition, refusal))
     } else if (!hasRecords(asked)) {
       this.#fail(slot, 'INVALID_RECORD', 'no records')
     } else if (asked.refusal) {
-      this.#fail(slot, asked.refusal.error, asked.refusal.message)
+      this.#refuse(slot, partition, asked.refusal.error, asked.refusal.message)
     } else if (isTransactional(attributesOf(records)) && batchProducerId(asked.records, 0) >= 0) {
       this.#join(slot, partition, asked)
     } else {
@@ -308,13 +302,13 @@ class ProduceOperation implements AckWaiter, Producer {
     // Again: the ISR may have shrunk while the batch was validated elsewhere (N5, R11).
     const lack = this.#request.acks === -1 ? partition.checkInsyncReplicas() : null
     if (lack !== null) {
-      this.#fail(slot, lack, null)
+      this.#refuse(slot, partition, lack, null)
       return
     }
     const guard = this.#guards?.get(slot) ?? null
     const outcome = appendProduced(partition, records, env.clock.nowMs(), guard)
     if (outcome.kind === 'failed') {
-      this.#fail(slot, outcome.error, outcome.message)
+      this.#refuse(slot, partition, outcome.error, outcome.message)
       return
     }
     if (outcome.kind === 'appended') {
@@ -341,6 +335,10 @@ class ProduceOperation implements AckWaiter, Producer {
         partition.awaitCommitted(outcome.lastOffset + 1, this, slot)
     }
     replicaManager.watchAcks(partition)
+  }
+
+  #refuse(slot: number, partition: Partition, error: ErrorName, message: string | null): void {
+    this.#fail(slot, refuseBatch(this.#context.connection, partition, error), message)
   }
 
   #failLookup(slot: number, topic: ProducedTopic, error: ErrorName): void {
