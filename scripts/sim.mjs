@@ -4,6 +4,7 @@
 //   --controller    three controllers, with simulated brokers and clients
 //   --node          one node with producers and consumers
 //   --cluster       whole nodes, producers, readers, groups, operators; with --queues users of queues
+//   --combined      whole nodes with a random mix of features; --switches dedup,compaction chooses them
 //   --shares        share groups and queues on partitions in memory
 //   --transactions  whole nodes with transactions and exactly-once jobs; with --core only their state
 //                   machines and logs, 100 times faster

@@ -8,9 +8,11 @@
 // `--transactions` with these: transactions and exactly-once jobs on the whole cluster; `--core` on its
 // state machines and logs alone.
 // `--shares` with these: the core of share groups and queues.
+// `--combined` with these: features in combination on the whole cluster.
 // `--hunt COUNT [--bug NAME]`: plants each known bug and prints the first seed that notices it, as a table.
 
 import { clusterMain } from './cluster-main.ts'
+import { combinedMain } from './combined-main.ts'
 import { runControllerSeed } from './controller/controller-sim.ts'
 import { runNodeSeed } from './node/node-sim.ts'
 import { huntAll } from './raft/hunt.ts'
@@ -83,6 +85,7 @@ async function replaySeeds(
 }
 
 if (process.argv.includes('--cluster')) await clusterMain(process.argv)
+else if (process.argv.includes('--combined')) await combinedMain(process.argv)
 else if (process.argv.includes('--transactions')) {
   const isWell = await transactionMain(process.argv, line => console.log(line))
   process.exitCode = isWell ? 0 : 1

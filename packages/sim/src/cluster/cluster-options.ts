@@ -83,6 +83,8 @@ export interface ClusterSimOptions {
   readonly shareMembers: number
   /** Order by key, records that come later, and records that are sent twice. */
   readonly hasQueues: boolean
+  /** Settings of all nodes, which override those of the world. */
+  readonly settings?: readonly string[]
 }
 
 /** Faults and shape can be requested; the seed determines everything else. */

@@ -83,7 +83,7 @@ export async function runClusterSeed(
   }
 }
 
-function diaryOf(world: ClusterWorld, lines: number): string[] {
+export function diaryOf(world: ClusterWorld, lines: number): string[] {
   return world.sim.logs.slice(-lines).map(({ atMs, machine, level, message, fields }) => {
     const details = Object.entries(fields).map(([key, value]) => {
       const text = value instanceof Error ? value.message : JSON.stringify(value)

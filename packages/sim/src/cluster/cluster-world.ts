@@ -302,10 +302,7 @@ export class ClusterWorld {
     })
   }
 
-  /**
-   * The controllers in its settings: the first voters, or for nodes that were added later all
-   * others.
-   */
+  /** The controllers in its settings: the first voters, or all others for a node added later. */
   #controllersFor({ id, isController, isVoterAtFirst }: NodeShape): Machine[] {
     const controllers = this.machines.filter(other => other.isController)
     if (isController && !isVoterAtFirst) return controllers.filter(other => other.id !== id)
@@ -333,6 +330,7 @@ export class ClusterWorld {
       `replica.lag.time.max.ms=${options.lagTimeMaxMs}`,
       `metadata.log.max.record.bytes.between.snapshots=${options.snapshotBytes}`,
       ...SETTINGS,
+      ...(options.settings ?? []),
     ]
   }
 }
