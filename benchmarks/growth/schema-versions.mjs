@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { createNodeEnv, serveHttp } from '@weir/core/node'
 import { Gateway } from '@weir/gateway'
-import { startWeir } from 'weir'
+import { startWeir } from '../../packages/weir/dist/start-weir.js'
 
 export const title = 'versions of one subject, with the level BACKWARD'
 export const size = 200

@@ -32,6 +32,8 @@ const MAX_BUDGETS = 10_000
 const MAX_REQUEST_TIME_PAUSE_MS = 1_000
 /** Milliseconds of the event loop per second and percent. */
 const LOOP_MS_PER_PERCENT = 10
+/** A response has at most this part of the bytes of a second. */
+const RESPONSE_SHARE = 0.2
 
 export class ClientQuotas {
   readonly #clock: Clock
@@ -75,6 +77,11 @@ export class ClientQuotas {
   /** Per second; Infinity for a client without such a quota. */
   rateOf(client: QuotaClient, key: QuotaKey): number {
     return this.#limitOf(client, key)?.ratePerSecond ?? Number.POSITIVE_INFINITY
+  }
+
+  /** The most bytes of records for one response, so that a consumer gets small ones with short pauses. */
+  responseLimitOf(client: QuotaClient): number {
+    return Math.max(1, Math.floor(this.rateOf(client, 'consumer_byte_rate') * RESPONSE_SHARE))
   }
 
   /** Counts a new connection from an address; the pause before it may be served. */

@@ -12,6 +12,7 @@ import { type Examiner, MAX_COMPARISON_STEPS } from './examiner.ts'
 import { digestOf, guidOf } from './guid.ts'
 import { resolveReferences, sourceOf } from './references.ts'
 import { refusal } from './registry-error.ts'
+import { checkBeside } from './registry-room.ts'
 import type { RegistryState } from './registry-state.ts'
 import type { Reference, RegistryRecord, StoredSchema, SubjectConfig } from './registry-types.ts'
 import type { SchemaBody } from './request-body.ts'
@@ -60,6 +61,7 @@ export function prepare(state: RegistryState, subject: string, body: SchemaBody)
   if (schema.length > MAX_SCHEMA_CHARS) {
     throw refusal('schema too large', `a schema has ${MAX_SCHEMA_CHARS} characters at most`)
   }
+  checkBeside({ ...body, schema: undefined })
   const { references, texts } = resolveReferences(state, subject, body.references)
   return {
     type,

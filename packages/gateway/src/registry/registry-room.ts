@@ -30,11 +30,7 @@ export function checkRoom(
     const parsed = JSON.parse(value) as Record<string, unknown>
     // These records belong to deletions.
     if (parsed['deleted'] === true || /"keytype":"(DELETE_SUBJECT|NOOP)"/.test(key)) continue
-    const besideBytes = Buffer.byteLength(JSON.stringify({ ...parsed, schema: undefined }))
-    if (besideBytes > MAX_BESIDE_BYTES) {
-      const message = `metadata, rules and references have ${besideBytes} bytes, and the limit is ${MAX_BESIDE_BYTES}`
-      throw refusal('schema too large', message)
-    }
+    checkBeside({ ...parsed, schema: undefined })
     addedBytes += memoryOf(key, parsed)
   }
   if (changeBytes > MAX_CHANGE_BYTES) {
@@ -45,4 +41,12 @@ export function checkRoom(
     const message = `the registry holds ${state.bytes} bytes, and the limit is ${maxBytes}: delete unused versions with permanent=true`
     throw refusal('schema too large', message)
   }
+}
+
+/** Throws RegistryError if what stands beside the text of a schema is too large. */
+export function checkBeside(beside: object): void {
+  const bytes = Buffer.byteLength(JSON.stringify(beside))
+  if (bytes <= MAX_BESIDE_BYTES) return
+  const message = `metadata, rules and references have ${bytes} bytes, and the limit is ${MAX_BESIDE_BYTES}`
+  throw refusal('schema too large', message)
 }

@@ -22,7 +22,7 @@ const HEADERS_WORK = 10
 export const CRON_WORK = 100
 const BYTES_PER_WORK = 64
 /** The work of one turn of the event loop: a few milliseconds. */
-export const WORK_PER_TURN = 20_000
+export const WORK_PER_TURN = 5_000
 
 /** A long key is remembered as its SHA-256, so that a waiting record costs the same whatever its key is. */
 function keyTextOf(payload: Buffer, { keyAt, keyLength }: RecordWalker): string {

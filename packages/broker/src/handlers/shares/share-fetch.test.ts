@@ -166,3 +166,18 @@ t.test('the records of a share fetch count for consumer_byte_rate', async t => {
   await node.complete(client.request(shareFetchApi, 2, next))
   t.ok(node.sim.nowMs - startMs >= throttleTimeMs - 1, 'the next request waits that long')
 })
+
+t.test('a member with a quota gets small responses', async t => {
+  const { node, client, fetch, configure } = await startMember()
+  await configure('share.auto.offset.reset', 'earliest')
+  const changes = [{ key: 'consumer_byte_rate', value: 10_001 }]
+  const alteration = { entity: [{ type: 'client-id', name: 'wire-client' }], changes }
+  const { controller } = node.node.services
+  await node.complete(controller.submit(active => active.quotas.alter([alteration], false)))
+  for (let count = 0; count < 20; count++) {
+    await node.complete(client.request(produceApi, 9, produceOf('x'.repeat(900))))
+  }
+  const greedy = { ...fetch, maxBytes: 1_000_000, maxRecords: 100, batchSize: 100 }
+  const { responses } = await node.complete(client.request(shareFetchApi, 2, greedy))
+  t.match(responses[0]?.partitions[0]?.acquiredRecords.at(-1), { lastOffset: 1 })
+})

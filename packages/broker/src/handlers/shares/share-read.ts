@@ -68,7 +68,11 @@ export class ShareRead {
     this.#request = request
     this.#deadlineMs = context.receivedMs + request.maxWaitMs
     const limitBytes = services.settings.get('fetch.max.bytes')
-    this.#maxBytes = Math.min(request.maxBytes, limitBytes)
+    this.#maxBytes = Math.min(
+      request.maxBytes,
+      limitBytes,
+      services.quotas.responseLimitOf(context),
+    )
     // The client has sent another request behind this one, so the fetch ends with what there is.
     context.onNextRequest(() => {
       this.#deadlineMs = 0
