@@ -46,15 +46,22 @@ export type {
 export { DiskError, errorMessage, isOutOfSpace, NetError, OperatorError } from './errors.ts'
 export { FewAtOnce } from './few-at-once.ts'
 export { hostBeforePort, isLoopback, isWildcard } from './host.ts'
+export { basicCredentials, type Credentials } from './http/basic.ts'
+export { FrontDoor, refusalText, type SiteRule } from './http/front-door.ts'
 export {
+  type BodyLimits,
   HttpError,
   type HttpListener,
   type HttpRequest,
   type HttpResponse,
   type HttpSite,
+  type JsonLimits,
   textOfBody,
   textResponse,
-} from './http.ts'
+} from './http/http.ts'
+export { JsonDepthError, JsonMeter } from './http/json-meter.ts'
+export { MEMORY_PER_BODY_BYTE, type MemoryClaim } from './http/memory-budget.ts'
+export { findRoute, pathSegments, routesOf } from './http/routes.ts'
 export { LogThrottle } from './log-throttle.ts'
 export { ownTurn } from './own-turn.ts'
 export { type RoundOptions, Rounds } from './rounds.ts'

@@ -36,6 +36,7 @@ const GET: Omit<HttpRequest, 'path' | 'query'> = {
   remoteAddress: '',
   signal: new AbortController().signal,
   readBody: async () => Buffer.alloc(0),
+  memory: { take: async () => undefined, give: () => undefined, isInTheWay: false },
   async *chunks() {},
 }
 /** These have a series for each share group, and here is none. */

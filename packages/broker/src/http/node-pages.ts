@@ -31,6 +31,14 @@ const INDEX = `/metrics\n/metrics?partitions=1\n/metrics?area=${METRIC_AREAS.joi
 export class NodePages implements HttpSite {
   /** A page of metrics holds the event loop for a moment. */
   readonly maxParallel = 4
+  readonly waitsForSlot = true
+  /** The health checks as a site of their own, which no limit and no other request keeps from responding. */
+  readonly health: HttpSite = {
+    serves: path => path === '/healthz' || path === '/readyz',
+    maxParallel: Number.POSITIVE_INFINITY,
+    isHealthCheck: true,
+    handle: request => this.handle(request),
+  }
   readonly index = INDEX
   readonly #options: NodePagesOptions
   readonly #metrics: MetricsPage

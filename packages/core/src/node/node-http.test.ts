@@ -9,7 +9,7 @@ import {
   type HttpResponse,
   type HttpSite,
   textResponse,
-} from '../http.ts'
+} from '../http/http.ts'
 import { serveHttp } from './node-http.ts'
 import { createLogger } from './node-logger.ts'
 import { NodeProcessProbe } from './process-probe.ts'
@@ -48,7 +48,7 @@ async function echo(request: HttpRequest): Promise<HttpResponse> {
     for await (const chunk of request.chunks()) return textResponse(200, `${chunk.length > 0}`)
   }
   if (request.query.has('ignored')) return textResponse(200, 'ignored')
-  const body = await request.readBody(10)
+  const body = await request.readBody({ maxBytes: 10 })
   return {
     ...textResponse(200, String(body)),
     headers: { 'x-type': request.headers.get('x-type') ?? '' },
@@ -162,18 +162,31 @@ t.test('requests are refused while too many responses are in progress', async t 
   t.match(await ask('/metrics'), { status: 200 })
 })
 
-t.test('the number of connections is limited', async t => {
-  const sockets: net.Socket[] = []
-  let closed = 0
-  for (let i = 0; i < 300; i++) {
-    const socket = net.connect(listener.port, listener.host)
-    socket.on('error', () => undefined)
-    socket.on('close', () => closed++)
-    sockets.push(socket)
+t.test('connections past the limit get health checks, a reason and one log line', async t => {
+  const lines: string[] = []
+  const watched = Object.assign(Object.create(null), {
+    background: log.background.bind(log),
+    warn: (line: string) => lines.push(line),
+  })
+  const sites = [{ ...siteOf('/healthz', answer), isHealthCheck: true }, siteOf('/', answer)]
+  const small = await serveHttp({ host: '127.0.0.1', port: 0, maxConnections: 5 }, sites, watched)
+  t.teardown(() => small.close())
+  for (let count = 0; count < 300; count++) {
+    const socket = net.connect(small.port, small.host).on('error', () => undefined)
+    await once(socket.resume(), 'connect')
   }
-  while (closed < 44) await new Promise(resolve => setImmediate(resolve))
-  t.equal(closed, 44, 'those above 256 were closed at once')
-  for (const socket of sockets) socket.destroy()
+  const { port } = small
+  t.match(await ask('/healthz', { port }), { status: 200 })
+  t.match(await ask('/x', { port }), { status: 503, body: /5 HTTP connections .weir.http.max/ })
+  t.same(lines.length, 1)
+})
+
+t.test('a client that sends far too much still receives the reason', async t => {
+  for (const headers of [{}, { 'transfer-encoding': 'chunked' }]) {
+    t.match(await ask('/body', { method: 'POST', headers }, Buffer.alloc(20e6)), { status: 413 })
+  }
+  const headers = { 'content-encoding': 'gzip' }
+  t.match(await ask('/body', { method: 'POST', headers }, 'x'), { status: 415 })
 })
 
 t.test('close ends open connections', async t => {

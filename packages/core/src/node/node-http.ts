@@ -10,21 +10,27 @@ import { errorMessage, NetError } from '../errors.ts'
 import {
   HttpError,
   type HttpListener,
+  type HttpRequest,
   type HttpResponse,
   type HttpSite,
   textResponse,
-} from '../http.ts'
+} from '../http/http.ts'
+import { MemoryBudget } from '../http/memory-budget.ts'
+import { HttpConnections } from './http-connections.ts'
+import { HttpExchange, SILENCE_TIMEOUT_MS } from './http-exchange.ts'
+import { HttpSlots } from './http-slots.ts'
 import { incomingRequest } from './node-http-request.ts'
 import { acceptTlsStream, contextOf } from './tls-sockets.ts'
 
-const MAX_CONNECTIONS = 256
-const MAX_HEADER_BYTES = 16 * 1024
-const MAX_URL_CHARS = 8 * 1024
-const HEADERS_TIMEOUT_MS = 5_000
-/** For a whole request with its body; a silent peer goes much earlier. */
-const REQUEST_TIMEOUT_MS = 300_000
-/** Without a byte in or out: also a peer that does not read its response. */
-const SILENCE_TIMEOUT_MS = 10_000
+const DEFAULT_MAX_CONNECTIONS = 1_000
+/** @limit HTTP | Headers of a request | bytes | The request is refused with status 431. */
+export const MAX_HEADER_BYTES = 16 * 1024
+/** @limit HTTP | URL of a request | characters | The request is refused with status 414. */
+export const MAX_URL_CHARS = 8 * 1024
+/** @limit HTTP | Time to send the headers of a request | ms | The request gets status 408. */
+export const HEADERS_TIMEOUT_MS = 5_000
+/** @limit HTTP | Time to send a whole request, including a stream of records | ms | The connection is closed. */
+export const REQUEST_TIMEOUT_MS = 300_000
 const KEEP_ALIVE_MS = 5_000
 const CHECK_INTERVAL_MS = 1_000
 
@@ -33,7 +39,12 @@ export interface HttpOptions {
   readonly port: number
   /** HTTPS, with the certificate of the moment for each new connection. */
   readonly tls?: () => ServerTls
+  /** Further connections are served only health checks. */
+  readonly maxConnections?: number
 }
+
+/** The accepted connection below each TLS socket. */
+const acceptedOf = new WeakMap<net.Socket, net.Socket>()
 
 /** The first site that serves a path gets its requests. Rejects with NetError (EADDRINUSE ...). */
 export async function serveHttp(
@@ -41,29 +52,53 @@ export async function serveHttp(
   sites: readonly HttpSite[],
   log: Logger,
 ): Promise<HttpListener> {
-  const running = new Map<HttpSite, number>()
-  const serve = async (request: http.IncomingMessage, response: http.ServerResponse) => {
-    const [path = '/'] = (request.url ?? '/').split('?', 1)
-    const site = sites.find(each => each.serves(path, request.headers.accept ?? ''))
-    const count = site === undefined ? 0 : (running.get(site) ?? 0)
-    const refusal = refusalOf(request, site, count)
-    if (refusal !== null || site === undefined) {
-      await send(request, response, refusal ?? NOT_FOUND)
-      return
+  const connections = new HttpConnections(options.maxConnections ?? DEFAULT_MAX_CONNECTIONS, log)
+  const budget = new MemoryBudget()
+  const places = sites.map(site => ({ site, slots: new HttpSlots(site) }))
+  const respond = async (
+    request: http.IncomingMessage,
+    response: http.ServerResponse,
+    exchange: HttpExchange,
+  ) => {
+    const { url = '/', socket } = request
+    const [path = '/'] = url.split('?', 1)
+    const place = places.find(({ site }) => site.serves(path, request.headers.accept ?? ''))
+    if (!connections.admits(acceptedOf.get(socket) ?? socket)) {
+      response.setHeader('connection', 'close')
+      const limit = `${connections.limit} HTTP connections (weir.http.max.connections)`
+      if (!place?.site.isHealthCheck) return await exchange.send(busy(limit))
     }
-    running.set(site, count + 1)
+    if (url.length > MAX_URL_CHARS) return await exchange.send(URL_TOO_LONG)
+    if (place === undefined) return await exchange.send(NOT_FOUND)
+    const { site, slots } = place
+    // The exchange times the client from here on, and the site decides how long its response may take.
+    socket.setTimeout(0)
+    const hasSlot = await slots.enter()
     try {
-      await send(request, response, await handle(site, request, response, log))
+      const answer = hasSlot
+        ? await handle(site, incomingRequest(request, response, exchange), log)
+        : busy(`${site.maxParallel} parallel requests of this kind`)
+      socket.setTimeout(SILENCE_TIMEOUT_MS)
+      await exchange.send(answer)
     } finally {
-      running.set(site, (running.get(site) ?? 1) - 1)
+      if (hasSlot) slots.leave()
+    }
+  }
+  const serve = async (request: http.IncomingMessage, response: http.ServerResponse) => {
+    const memory = budget.open()
+    try {
+      await respond(request, response, new HttpExchange(request, response, memory))
+    } finally {
+      memory.close()
     }
   }
   const server = await createServer(options, (request, response) => {
     log.background(serve(request, response), 'HTTP request')
   })
-  server.maxConnections = MAX_CONNECTIONS
+  // The server itself knows a connection only after its handshake.
+  server.on('connection', socket => connections.add(socket))
   server.setTimeout(SILENCE_TIMEOUT_MS, socket => socket.destroy())
-  return await listen(server, options, log)
+  return await listen(server, options, connections, log)
 }
 
 async function createServer(
@@ -87,20 +122,19 @@ async function createServer(
   server.removeAllListeners('connection')
   server.on('connection', accepted => {
     acceptTlsStream(accepted, tls(), socket => {
+      acceptedOf.set(socket, accepted)
       for (const read of readers) read.call(server, socket)
     })
   })
   return server
 }
 
-function listen(server: http.Server, options: HttpOptions, log: Logger): Promise<HttpListener> {
-  const { host, port } = options
-  // The server itself knows a connection only after its handshake.
-  const connections = new Set<net.Socket>()
-  server.on('connection', socket => {
-    connections.add(socket)
-    socket.once('close', () => connections.delete(socket))
-  })
+function listen(
+  server: http.Server,
+  { host, port }: HttpOptions,
+  connections: HttpConnections,
+  log: Logger,
+): Promise<HttpListener> {
   return new Promise((resolve, reject) => {
     const onError = (error: NodeJS.ErrnoException) => {
       const where = `cannot listen on ${host}:${port} (${error.code ?? error.message})`
@@ -117,7 +151,7 @@ function listen(server: http.Server, options: HttpOptions, log: Logger): Promise
         close: () =>
           new Promise(done => {
             server.close(() => done())
-            for (const socket of connections) socket.destroy()
+            connections.destroyAll()
           }),
       })
     })
@@ -125,90 +159,20 @@ function listen(server: http.Server, options: HttpOptions, log: Logger): Promise
 }
 
 const NOT_FOUND = textResponse(404, 'there is nothing here\n')
+const URL_TOO_LONG = textResponse(414, `the URL is longer than ${MAX_URL_CHARS} characters\n`)
 
-function refusalOf(
-  request: http.IncomingMessage,
-  site: HttpSite | undefined,
-  running: number,
-): HttpResponse | null {
-  if ((request.url ?? '').length > MAX_URL_CHARS) return textResponse(414, 'the URL is too long\n')
-  if (site === undefined) return NOT_FOUND
-  if (running < site.maxParallel) return null
-  return textResponse(503, 'too many requests at one time\n')
+function busy(limit: string): HttpResponse {
+  const response = textResponse(503, `this node is at its limit of ${limit}\n`)
+  return { ...response, headers: { 'retry-after': '1' } }
 }
 
 /** Never rejects. */
-async function handle(
-  site: HttpSite,
-  request: http.IncomingMessage,
-  response: http.ServerResponse,
-  log: Logger,
-): Promise<HttpResponse> {
-  // How long a response may take to be made is the site's affair.
-  request.socket.setTimeout(0)
+async function handle(site: HttpSite, request: HttpRequest, log: Logger): Promise<HttpResponse> {
   try {
-    return await site.handle(incomingRequest(request, response))
+    return await site.handle(request)
   } catch (error) {
     if (error instanceof HttpError) return textResponse(error.status, `${error.message}\n`)
     log.error('an HTTP request failed', { error })
     return textResponse(500, `internal error: ${errorMessage(error)}\n`)
-  } finally {
-    request.socket.setTimeout(SILENCE_TIMEOUT_MS)
   }
-}
-
-async function send(
-  request: http.IncomingMessage,
-  response: http.ServerResponse,
-  { status, contentType, headers, body }: HttpResponse,
-): Promise<void> {
-  const isWhole = typeof body === 'string' || Buffer.isBuffer(body)
-  response.writeHead(status, {
-    'content-type': contentType,
-    'cache-control': 'no-store',
-    'x-content-type-options': 'nosniff',
-    ...(isWhole ? { 'content-length': Buffer.byteLength(body) } : {}),
-    // A body that nobody has read is not worth the wait: the connection ends.
-    ...(hasUnreadBody(request) ? { connection: 'close' } : {}),
-    ...headers,
-  })
-  if (request.method === 'HEAD' || isWhole) {
-    response.end(request.method === 'HEAD' ? undefined : body)
-    return
-  }
-  await sendPieces(response, body)
-}
-
-/** A client that does not read ends it by the silence of its socket; one that waits for news does not. */
-async function sendPieces(
-  response: http.ServerResponse,
-  pieces: AsyncIterable<string | Buffer>,
-): Promise<void> {
-  const { socket } = response
-  const closed = new Promise(resolve => response.once('close', resolve))
-  socket?.setTimeout(0)
-  try {
-    for await (const piece of pieces) {
-      if (response.destroyed) return
-      if (response.write(piece)) continue
-      socket?.setTimeout(SILENCE_TIMEOUT_MS)
-      const drained = new Promise(resolve => response.once('drain', resolve))
-      await Promise.race([drained, closed])
-      socket?.setTimeout(0)
-    }
-    response.end()
-  } catch (error) {
-    // Half a response must not look like a whole one.
-    response.destroy()
-    throw error
-  } finally {
-    socket?.setTimeout(SILENCE_TIMEOUT_MS)
-  }
-}
-
-function hasUnreadBody(request: http.IncomingMessage): boolean {
-  const { headers } = request
-  const hasBody =
-    headers['transfer-encoding'] !== undefined || (headers['content-length'] ?? '0') !== '0'
-  return hasBody && !request.complete
 }

@@ -3,8 +3,7 @@
 // permissions and quotas hold.
 
 import { type Address, ClientError, Cluster, Producer } from '@weir/client'
-import type { Env, HttpRequest } from '@weir/core'
-import { foreignOrigin } from '../http/origin.ts'
+import { basicCredentials, type Credentials, type Env, type HttpRequest } from '@weir/core'
 import type { Allows } from './subject-rights.ts'
 
 export interface ClientPlace {
@@ -14,11 +13,6 @@ export interface ClientPlace {
   readonly isCurrent?: () => boolean
 }
 
-export interface Credentials {
-  readonly user: string
-  readonly password: string
-}
-
 /** Connections to the node on behalf of users, which the node provides. */
 export interface UserAccess {
   /** Null if there is no way in without a log-in from that address. */
@@ -26,8 +20,6 @@ export interface UserAccess {
   /** One for each way in which the user may be known, in the order to try; none if nobody can log in. */
   loggedIn(credentials: Credentials, remoteAddress: string): readonly ClientPlace[]
   readonly allows: Allows
-  /** The name in a Host header if it is none of this node, else null. */
-  readonly foreignHost: (host: string) => string | null
 }
 
 export interface User {
@@ -54,7 +46,8 @@ export class LoginError extends Error {
 
 export const LOGIN_HEADERS = { 'www-authenticate': 'Basic realm="weir", charset="UTF-8"' }
 
-const MAX_SESSIONS = 200
+/** @limit REST Proxy | Pairs of user and client address with open broker connections | sessions | The least recently used session is closed, and its next request authenticates again. */
+export const MAX_SESSIONS = 200
 const IDLE_MS = 300_000
 const ANONYMOUS = 'ANONYMOUS'
 
@@ -68,21 +61,16 @@ export class Users {
     this.#access = access
   }
 
-  /** Why a browser's request is refused, or null. */
-  refusalOf(request: HttpRequest): string | null {
-    return foreignOrigin(request, this.#access.foreignHost)
-  }
-
   /** Throws LoginError. */
   async of(request: HttpRequest): Promise<User> {
-    const authorization = request.headers.get('authorization') ?? ''
+    const credentials = basicCredentials(request)
     const { remoteAddress } = request
-    const key = `${remoteAddress}\n${authorization}`
+    const key = JSON.stringify([remoteAddress, credentials])
     const nowMs = this.#clock.monotonicMs()
     let session = this.#sessions.get(key)
     if (session === undefined) {
       this.#makeRoom(nowMs)
-      session = { user: this.#logIn(authorization, remoteAddress), usedMs: nowMs }
+      session = { user: this.#logIn(credentials, remoteAddress), usedMs: nowMs }
       this.#sessions.set(key, session)
     }
     session.usedMs = nowMs
@@ -121,8 +109,7 @@ export class Users {
     end(oldest[1])
   }
 
-  async #logIn(authorization: string, address: string): Promise<User> {
-    const credentials = basicCredentials(authorization)
+  async #logIn(credentials: Credentials | null, address: string): Promise<User> {
     const places = credentials === null ? [] : this.#access.loggedIn(credentials, address)
     if (credentials === null || places.length === 0) {
       const place = this.#access.anonymous(address)
@@ -155,12 +142,4 @@ function end({ user }: Session): void {
     ({ cluster }) => cluster.close(),
     () => undefined, // The log-in failed, and its request was told.
   )
-}
-
-function basicCredentials(authorization: string): Credentials | null {
-  const [scheme = '', encoded = ''] = authorization.split(' ', 2)
-  if (scheme.toLowerCase() !== 'basic') return null
-  const text = Buffer.from(encoded, 'base64').toString('utf8')
-  const at = text.indexOf(':')
-  return at < 0 ? null : { user: text.slice(0, at), password: text.slice(at + 1) }
 }

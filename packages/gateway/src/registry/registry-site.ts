@@ -1,16 +1,19 @@
 // The schema registry on the node's HTTP listener: the API that Confluent's clients know.
 
 import {
+  findRoute,
   HttpError,
   type HttpRequest,
   type HttpResponse,
   type HttpSite,
+  JsonDepthError,
   type Logger,
+  pathSegments,
+  routesOf,
 } from '@weir/core'
 import { AccessError, type SubjectRights } from '../access/subject-rights.ts'
 import { LOGIN_HEADERS, LoginError, type Users } from '../access/users.ts'
 import { acceptedType, bodyType } from '../http/media-types.ts'
-import { findRoute, routesOf, split } from '../http/routes.ts'
 import {
   ApiCall,
   type CallRights,
@@ -35,7 +38,10 @@ const TYPES = [
   'application/json',
 ]
 const BODY_TYPES: ReadonlySet<string> = new Set([...TYPES, 'application/octet-stream'])
-const MAX_BODY_BYTES = 4 * 1024 * 1024
+/** @limit Schema registry | Body of a request | bytes | The request is refused with status 413. */
+export const MAX_BODY_BYTES = 4 * 1024 * 1024
+/** @limit Schema registry | JSON in the body of a request, where the schema is one string | values | The request is refused with status 413 before it is parsed. */
+export const MAX_BODY_VALUES = 50_000
 
 const ROUTES = routesOf<Endpoint>({
   'GET /': async () => ({}),
@@ -74,7 +80,7 @@ export class RegistrySite implements HttpSite {
 
   /** Also serves unknown paths to clients that accept its media types, so that they get its errors. */
   serves(path: string, accept: string): boolean {
-    const [root] = split(path)
+    const [root] = pathSegments(path)
     return accept.includes('schemaregistry') || ROOTS.has(root ?? '')
   }
 
@@ -100,6 +106,9 @@ export class RegistrySite implements HttpSite {
       if (error instanceof AccessError) {
         return json(403, { error_code: 40301, message: error.message })
       }
+      if (error instanceof JsonDepthError) {
+        return json(422, { error_code: 42201, message: error.message })
+      }
       if (error instanceof HttpError) {
         return json(error.status, { error_code: error.status, message: error.message })
       }
@@ -112,10 +121,8 @@ export class RegistrySite implements HttpSite {
   }
 
   async #call(request: HttpRequest): Promise<unknown> {
-    const foreign = this.#users.refusalOf(request)
-    if (foreign !== null) throw new HttpError(403, foreign)
     const user = await this.#users.of(request)
-    const decoded = split(request.path).map(decode)
+    const decoded = pathSegments(request.path).map(decode)
     const [first, context = DEFAULT_CONTEXT, ...rest] = decoded
     const isInContext = first === 'contexts' && rest.length > 0
     const path = isInContext ? rest : decoded
@@ -169,7 +176,10 @@ async function readBody(request: HttpRequest): Promise<Body> {
       `a body of type ${type} is not accepted, only ${TYPES.join(', ')}`,
     )
   }
-  const bytes = await request.readBody(MAX_BODY_BYTES)
+  const bytes = await request.readBody({
+    maxBytes: MAX_BODY_BYTES,
+    json: { maxValues: MAX_BODY_VALUES },
+  })
   if (bytes.length === 0) throw new RegistryError(422, 422, 'the body is empty')
   return parseBody(bytes)
 }

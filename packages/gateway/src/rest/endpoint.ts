@@ -1,6 +1,6 @@
 // One endpoint of the REST API: what it does, and its description for the OpenAPI document.
 
-import type { HttpRequest, HttpResponse } from '@weir/core'
+import type { BodyLimits, HttpRequest, HttpResponse } from '@weir/core'
 import type { JsonObject, JsonValue } from '@weir/schemas'
 import type { User } from '../access/users.ts'
 import type { JsonSchema } from './json-schemas.ts'
@@ -33,7 +33,8 @@ export interface BodyRow {
   readonly schema: JsonSchema
   /** application/json unless given. */
   readonly types?: readonly string[]
-  readonly maxBytes?: number
+  /** BODY_LIMITS unless given. */
+  readonly limits?: BodyLimits
   /** The body may be left out. */
   readonly isOptional?: boolean
   /** The endpoint reads the request itself. */

@@ -2,10 +2,13 @@
 // and runs it as the user who logged in.
 
 import {
+  findRoute,
   type HttpRequest,
   type HttpResponse,
   type HttpSite,
   type Logger,
+  pathSegments,
+  routesOf,
   textOfBody,
 } from '@weir/core'
 import {
@@ -18,7 +21,6 @@ import {
 } from '@weir/schemas'
 import { LOGIN_HEADERS, type Users } from '../access/users.ts'
 import { acceptedType, bodyType } from '../http/media-types.ts'
-import { findRoute, routesOf, split } from '../http/routes.ts'
 import { docsResponse } from './docs-page.ts'
 import {
   type BodyRow,
@@ -28,6 +30,7 @@ import {
   type RestServices,
   WholeResponse,
 } from './endpoint.ts'
+import { BODY_LIMITS } from './limits.ts'
 import { openApiDocument } from './openapi.ts'
 import { badRequest, notFound, RestError, restErrorOf } from './rest-error.ts'
 import { CONSUMER_ENDPOINTS } from './v2/consumer-endpoints.ts'
@@ -51,7 +54,6 @@ const ENDPOINTS: EndpointTable = {
 const ROUTES = routesOf(ENDPOINTS)
 const ROOTS = new Set(['docs', 'openapi.json', ...ROUTES.map(({ segments }) => segments[0] ?? '')])
 const JSON_TYPE = 'application/json'
-const MAX_BODY_BYTES = 1024 * 1024
 const MAX_INT = 2 ** 31 - 1
 
 export class RestSite implements HttpSite {
@@ -70,7 +72,7 @@ export class RestSite implements HttpSite {
   }
 
   serves(path: string): boolean {
-    return ROOTS.has(split(path)[0] ?? '')
+    return ROOTS.has(pathSegments(path)[0] ?? '')
   }
 
   async handle(request: HttpRequest): Promise<HttpResponse> {
@@ -92,9 +94,7 @@ export class RestSite implements HttpSite {
       return json(200, JSON_TYPE, openApiDocument(ENDPOINTS, this.#version))
     }
     if (path === '/docs') return docsResponse(ENDPOINTS, baseUrl, 'CLUSTER')
-    const refusal = this.#users.refusalOf(request)
-    if (refusal !== null) throw new RestError(403, 403, refusal)
-    const match = findRoute(ROUTES, method, split(path).map(decode))
+    const match = findRoute(ROUTES, method, pathSegments(path).map(decode))
     if (match.kind === 'unknown') throw notFound(`there is no ${path}`)
     if (match.kind === 'wrongMethod') {
       const response = failure(
@@ -125,7 +125,7 @@ export class RestSite implements HttpSite {
       return new Map()
     }
     // Some clients send the body of a GET, which only v2 knows.
-    const bytes = await request.readBody(body?.maxBytes ?? MAX_BODY_BYTES)
+    const bytes = await request.readBody(body?.limits ?? BODY_LIMITS)
     if (body === undefined && bytes.length === 0) return new Map()
     if (bytes.length === 0 && body?.isOptional === true) return new Map()
     if (body !== undefined) checkType(body, request)

@@ -7,9 +7,10 @@ import { boolean, int, list, string } from '../row.ts'
 export const weirRows = [
   string('weir.http.security.protocol', 'PLAINTEXT', { oneOf: ['PLAINTEXT', 'SSL'] }, 'Whether HTTP is encrypted: SSL takes the certificate of ssl.keystore.location, or of listener.name.http.ssl.keystore.location.'),
   string('weir.http.listen', '127.0.0.1:8080', { check: httpListenProblem }, 'Where metrics and health are served, as HOST:PORT; off for nowhere.'),
+  int('weir.http.max.connections', 1_000, { min: 1 }, 'Open HTTP connections at most. Further ones are served /healthz and /readyz, and get status 503 for anything else.'),
   string('weir.console.mode', 'full', { oneOf: ['full', 'read-only', 'off'] }, 'What the web console on weir.http.listen may do: everything that its user may, only read, or nothing.'),
   string('weir.console.label', '', {}, 'Name of the cluster in the web console, with a colour behind it: production #b3261e.'),
-  list('weir.console.hosts', '', {}, 'Host names by which browsers reach the web console, beside localhost, addresses and advertised.listeners.'),
+  list('weir.console.hosts', '', {}, 'Host names by which browsers and local proxies reach the HTTP port, besides localhost, addresses, the name of the machine and advertised.listeners.'),
   list('weir.console.mask', '', {}, 'Parts of records that the web console hides from users without ALTER on the topic: header.token, customer.card, or *.card for each field of that name.'),
   boolean('weir.console.plain.login', false, {}, 'Accept passwords for the web console over HTTP without TLS from other machines.'),
   string('weir.produce.validation', 'full', { oneOf: ['full', 'batch'] }, 'How far produced batches are checked: full walks every record, batch stops at the batch.'),

@@ -8,7 +8,14 @@ import { pipeline, Readable } from 'node:stream'
 import { promisify } from 'node:util'
 import { constants, createGzip, gunzip, gzip } from 'node:zlib'
 import { consoleOf, type WeirNode } from '@weir/broker'
-import { type HttpRequest, type HttpResponse, type HttpSite, textResponse } from '@weir/core'
+import {
+  type FrontDoor,
+  type HttpRequest,
+  type HttpResponse,
+  type HttpSite,
+  textResponse,
+} from '@weir/core'
+import { CONSOLE_RULE } from './site-rules.ts'
 
 const zip = promisify(gzip)
 const unzip = promisify(gunzip)
@@ -22,15 +29,16 @@ export interface ConsolePages {
 }
 
 const ASSETS = '/console/'
-const API = '/api/'
+const API = /^\/api\//
 /** Smaller answers are not worth compressing. */
 const MIN_ZIPPED_BYTES = 2_000
 const LEVEL = 3
 const SEARCHES = /^\/api\/topics\/[^/]+\/records$/
 const EVENTS = /^\/api\/events$/
-const MAX_SEARCHES = 16
-/** Each that is seen has a stream of events. */
-const MAX_PAGES = 64
+/** @limit Console | Parallel requests that read, search, export or send records | requests | The request is refused with status 503. */
+export const MAX_SEARCHES = 16
+/** @limit Console | Event streams, of which each visible browser tab opens one | streams | The request is refused with status 503. */
+export const MAX_PAGES = 64
 /** What the address of a page may begin with. Below /schemas is the schema registry. */
 const PAGES =
   /^\/($|(topics|groups|queues|dead-letters|clients|access|nodes|changes|search)(\/|$)|schemas$)/
@@ -95,6 +103,7 @@ export class ConsoleSource {
 
 class ConsoleSite implements HttpSite {
   readonly maxParallel = 32
+  readonly waitsForSlot = true
   readonly #source: ConsoleSource
 
   constructor(source: ConsoleSource) {
@@ -103,13 +112,12 @@ class ConsoleSite implements HttpSite {
 
   /** Programs that do not ask for HTML get what they got before there was a console. */
   serves(path: string, accept: string): boolean {
-    if (path.startsWith(API) || path.startsWith(ASSETS)) return true
+    if (path.startsWith(ASSETS)) return true
     return accept.includes('text/html') && PAGES.test(path) && !this.#source.isOff
   }
 
   async handle(request: HttpRequest): Promise<HttpResponse> {
     const { method, path } = request
-    if (path.startsWith(API)) return await this.#source.api(request)
     if (method !== 'GET' && method !== 'HEAD') return textResponse(405, 'GET and HEAD only\n')
     const { html, files } = await this.#source.pages()
     if (!path.startsWith(ASSETS)) {
@@ -133,30 +141,16 @@ class ConsoleSite implements HttpSite {
   }
 }
 
-class StreamSite implements HttpSite {
-  readonly #source: ConsoleSource
-  readonly #paths: RegExp
-  readonly maxParallel: number
-
-  constructor(source: ConsoleSource, paths: RegExp, maxParallel: number) {
-    this.#source = source
-    this.#paths = paths
-    this.maxParallel = maxParallel
+/** The pages themselves contain no data, and tell their user why the front door refuses the API. */
+export function consoleSites(source: ConsoleSource, door: FrontDoor): HttpSite[] {
+  const api = (paths: RegExp, limits: Pick<HttpSite, 'maxParallel' | 'waitsForSlot'>) => {
+    const serves = (path: string) => paths.test(path)
+    return door.guard({ ...limits, serves, handle: request => source.api(request) }, CONSOLE_RULE)
   }
-
-  serves(path: string): boolean {
-    return this.#paths.test(path)
-  }
-
-  async handle(request: HttpRequest): Promise<HttpResponse> {
-    return await this.#source.api(request)
-  }
-}
-
-export function consoleSites(source: ConsoleSource): HttpSite[] {
   return [
-    new StreamSite(source, SEARCHES, MAX_SEARCHES),
-    new StreamSite(source, EVENTS, MAX_PAGES),
+    api(SEARCHES, { maxParallel: MAX_SEARCHES }),
+    api(EVENTS, { maxParallel: MAX_PAGES }),
+    api(API, { maxParallel: 32, waitsForSlot: true }),
     new ConsoleSite(source),
   ]
 }

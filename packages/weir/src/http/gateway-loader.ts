@@ -8,8 +8,12 @@ export const LASTING = /^\/(consumers|v3\/clusters)\/.+\/records$/
 /** The gateway is the last site and gets all paths that no other one serves. */
 const ALL = /^/
 
+/** @limit HTTP | Parallel requests to the REST API and the schema registry; as many again for reads and streams of records | requests | Further requests wait for their turn. */
+export const MAX_GATEWAY_REQUESTS = 64
+
 export class GatewayLoader implements HttpSite {
-  readonly maxParallel = 64
+  readonly maxParallel = MAX_GATEWAY_REQUESTS
+  readonly waitsForSlot = true
   readonly #host: GatewayHost
   readonly #index: string
   readonly #pattern: RegExp

@@ -33,7 +33,6 @@ async function openRegistry(
     anonymous: () => ({ env: own, bootstrap }),
     loggedIn: () => [],
     allows: () => true,
-    foreignHost: () => null,
   }
   const gateway = new Gateway(own, { bootstrap, version: '1', access })
   const listener = await serveHttp({ host: '127.0.0.1', port: 0 }, gateway.sites, env.log)

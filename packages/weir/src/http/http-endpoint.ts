@@ -9,6 +9,7 @@ import { type BrokerSettings, hasPasswords, httpListen } from '@weir/settings'
 import { ConsoleSource, consoleSites } from './console-site.ts'
 import type { GatewayHost } from './gateway-host.ts'
 import { GatewayLoader, LASTING } from './gateway-loader.ts'
+import { frontDoorOf, gatewayRule, METRICS_RULE } from './site-rules.ts'
 
 const CODE_BYTES = 24
 
@@ -84,18 +85,21 @@ export class HttpEndpoint implements NodeWatcher {
       pagesFile: new URL('./console-pages.json', import.meta.url),
       code,
     })
+    const settings = new HttpSettings(options.settings)
+    const door = frontDoorOf(env, settings, address.host)
     const sites = [
-      // The console comes first, since browsers share the root path with programs.
-      ...consoleSites(source),
-      pages,
-      new GatewayLoader(gateway, pages.index, LASTING),
-      new GatewayLoader(gateway, pages.index),
+      pages.health,
+      // The console comes before the index, since browsers share the root path with programs.
+      ...consoleSites(source, door),
+      door.guard(pages, METRICS_RULE),
+      door.guard(new GatewayLoader(gateway, pages.index, LASTING), gatewayRule(settings)),
+      door.guard(new GatewayLoader(gateway, pages.index), gatewayRule(settings)),
     ]
     try {
-      const settings = new HttpSettings(options.settings)
       const certificates = await openCertificates(env, settings)
       const tls = certificates === null ? {} : { tls: () => certificates.current }
-      const listener = await serveHttp({ ...address, ...tls }, sites, env.log)
+      const maxConnections = options.settings.get('weir.http.max.connections')
+      const listener = await serveHttp({ ...address, ...tls, maxConnections }, sites, env.log)
       return new HttpEndpoint({ pages, probe, source, listener, settings, certificates })
     } catch (error) {
       probe.close()

@@ -1,27 +1,12 @@
 // Who may use the gateway of a node: whoever could connect to one of its listeners.
 
-import {
-  type BoundListener,
-  foreignHost,
-  passwordWatch,
-  plainUsersOf,
-  type WeirNode,
-} from '@weir/broker'
-import { isLoopback } from '@weir/core'
-import type { Allows, ClientPlace, Credentials, UserAccess } from '@weir/gateway'
-import { hasLogin, securityProtocolOf } from '@weir/settings'
-
-/** In the order in which a name and password are tried. */
-const MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
-type Mechanism = (typeof MECHANISMS)[number]
+import { passwordWatch, passwordWays, type WeirNode } from '@weir/broker'
+import { type Credentials, isLoopback } from '@weir/core'
+import type { Allows, ClientPlace, UserAccess } from '@weir/gateway'
+import { securityProtocolOf } from '@weir/settings'
 
 /** Requests over HTTP have none. */
 const NO_API = -1
-
-interface Way {
-  readonly listener: string
-  readonly mechanism: Mechanism
-}
 
 export class ListenerAccess implements UserAccess {
   readonly #node: WeirNode
@@ -58,14 +43,9 @@ export class ListenerAccess implements UserAccess {
       : authorizer.allows(requester, operation, resourceType, name)
   }
 
-  readonly foreignHost = (host: string) => foreignHost(this.#node.services, host)
-
   loggedIn({ user, password }: Credentials, remoteAddress: string): readonly ClientPlace[] {
-    const ways = this.#ways()
-    const known = ways.filter(way => this.#knows(way, user))
-    const first = known.filter(way => known.find(each => each.mechanism === way.mechanism) === way)
-    // An unknown user is refused by one log-in, and so takes as long as a user with one mechanism.
-    return (first.length > 0 ? first : ways.slice(0, 1)).map(({ listener, mechanism }) => {
+    const listeners = this.#node.listeners.map(({ name }) => name)
+    return passwordWays(this.#node.services, listeners, user).map(({ listener, mechanism }) => {
       const login =
         mechanism === 'PLAIN'
           ? { mechanism, user, password }
@@ -73,29 +53,5 @@ export class ListenerAccess implements UserAccess {
       const isCurrent = passwordWatch(this.#node.services, { listener, mechanism, user })
       return { ...this.#node.clientOf({ listener, remoteAddress, login }), isCurrent }
     })
-  }
-
-  /** Everything that takes a password, in the order to try. */
-  #ways(): Way[] {
-    const { current } = this.#node.services.settings
-    return this.#loginListeners().flatMap(({ name: listener }) => {
-      const enabled: readonly string[] = current.forListener(listener, 'sasl.enabled.mechanisms')
-      return MECHANISMS.filter(each => enabled.includes(each)).map(mechanism => ({
-        listener,
-        mechanism,
-      }))
-    })
-  }
-
-  /** A log-in that must fail would cost time and a line in the log. */
-  #knows({ listener, mechanism }: Way, user: string): boolean {
-    const { settings, metadata } = this.#node.services
-    if (mechanism === 'PLAIN') return plainUsersOf(settings.current, listener).has(user)
-    return metadata.credentials.users.get(user)?.has(mechanism) === true
-  }
-
-  #loginListeners(): readonly BoundListener[] {
-    const { current } = this.#node.services.settings
-    return this.#node.listeners.filter(({ name }) => hasLogin(securityProtocolOf(current, name)))
   }
 }

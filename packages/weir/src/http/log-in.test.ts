@@ -274,6 +274,7 @@ t.test('another machine is told why it sees nothing, and how to log in', async t
     remoteAddress: '10.0.0.7',
     signal: new AbortController().signal,
     readBody: async () => Buffer.alloc(0),
+    memory: { take: async () => undefined, give: () => undefined, isInTheWay: false },
     async *chunks() {},
   })
   t.equal(response.status, 401)

@@ -28,7 +28,6 @@ const access = {
     return [{ env: { ...env, net }, bootstrap, isCurrent }]
   },
   allows: () => true,
-  foreignHost: () => null,
 }
 const gateway = new Gateway(env, { bootstrap, version: '1', access })
 const listener = await serveHttp({ host: '127.0.0.1', port: 0 }, gateway.sites, env.log)

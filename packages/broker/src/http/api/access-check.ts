@@ -1,14 +1,12 @@
-// Finds out who makes a request, and refuses what another site made a browser send.
+// Finds the user of a console request. The front door has checked its Host and Origin.
 //
-// Scripts send `Authorization: Basic` and nothing else. Browsers have a cookie; a change needs the token
-// that only our own pages can read, a JSON body, and our own origin. A name of the host that nobody gave
-// this node is refused, too: by such a name a foreign page could read from it (DNS rebinding).
+// Scripts send `Authorization: Basic` and nothing else. Browsers have a cookie; a change needs a JSON body and
+// the token that only the console's own pages can read.
 
-import { type HttpRequest, isLoopback } from '@weir/core'
+import { basicCredentials, type Credentials, type HttpRequest, isLoopback } from '@weir/core'
 import { hasOpenListener } from '@weir/settings'
 import type { Services } from '../../handlers/services.ts'
 import { ANONYMOUS, type Principal } from '../../server/request-context.ts'
-import { foreignHost } from '../own-host.ts'
 import { ApiError } from './api-error.ts'
 import type { ConsoleState } from './console-state.ts'
 import type { Session } from './sessions.ts'
@@ -38,15 +36,13 @@ export class AccessCheck {
 
   /** Throws an ApiError for a request that is refused whoever makes it. */
   async asker(request: HttpRequest): Promise<Asker> {
-    this.checkHost(request)
-    this.#checkOrigin(request)
     const { headers, method } = request
     const isChange = method !== 'GET' && method !== 'HEAD'
     if (isChange && !(headers.get('content-type') ?? '').startsWith('application/json')) {
       throw new ApiError(415, 'NOT_JSON', 'a change needs content-type: application/json')
     }
-    const basic = /^Basic (.+)$/i.exec(headers.get('authorization') ?? '')?.[1]
-    if (basic !== undefined) return await this.#scriptOf(request, basic)
+    const basic = basicCredentials(request)
+    if (basic !== null) return await this.#scriptOf(request, basic)
     const session = this.#state.sessions.find(cookieOf(request))
     if (session === null) return { ...NOBODY, isLoggedIn: false, session: null }
     if (isChange && headers.get('x-weir-csrf') !== session.csrfToken) {
@@ -55,17 +51,6 @@ export class AccessCheck {
     const { principal, id } = session
     const isCurrent = () => this.#state.sessions.has(id)
     return { principal, isCurrent, isLoggedIn: true, session }
-  }
-
-  checkHost({ headers }: HttpRequest): void {
-    const name = foreignHost(this.#services, headers.get('host') ?? '')
-    if (name === null) return
-    throw new ApiError(
-      421,
-      'UNKNOWN_HOST',
-      `this node does not know itself as ${name}`,
-      `add it to weir.console.hosts`,
-    )
   }
 
   /** Over the network a password needs TLS. */
@@ -91,21 +76,8 @@ export class AccessCheck {
     return hasOpenListener(settings.current, isLoopback(remoteAddress))
   }
 
-  #checkOrigin({ headers }: HttpRequest): void {
-    const site = headers.get('sec-fetch-site') ?? 'none'
-    const origin = headers.get('origin')
-    const host = headers.get('host') ?? ''
-    const isOwn = origin === undefined || origin.replace(/^https?:\/\//, '') === host
-    if (isOwn && (site === 'none' || site === 'same-origin')) return
-    throw new ApiError(403, 'FOREIGN_ORIGIN', 'another site made this request')
-  }
-
-  async #scriptOf(request: HttpRequest, basic: string): Promise<Asker> {
+  async #scriptOf(request: HttpRequest, { user, password }: Credentials): Promise<Asker> {
     this.checkMayLogIn(request)
-    const text = Buffer.from(basic, 'base64').toString('utf8')
-    const colon = text.indexOf(':')
-    const user = text.slice(0, Math.max(0, colon))
-    const password = text.slice(colon + 1)
     if (user === OPERATOR && this.#state.sessions.hasCode(password)) {
       return { ...NOBODY, isLoggedIn: true, session: null }
     }

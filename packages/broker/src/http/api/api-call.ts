@@ -1,7 +1,7 @@
 // One call of the console's API: who asks, for what, and what it may use. A call runs as its user through
 // the handlers and the authorizer of Kafka requests: there is no second way in.
 
-import type { HttpResponse } from '@weir/core'
+import type { HttpResponse, MemoryClaim } from '@weir/core'
 import {
   type ApiDefinition,
   type Decoded,
@@ -47,6 +47,8 @@ export interface ApiCallParts {
   readonly query: ReadonlyMap<string, string>
   readonly body: () => Promise<unknown>
   readonly signal: AbortSignal
+  /** Left out for calls that no HTTP request of this node waits for. */
+  readonly memory?: MemoryClaim
   /** Asked by another node, which wants this node's part only. */
   readonly isFromPeer: boolean
 }
@@ -93,6 +95,11 @@ export class ApiCall {
     const [path = '', search = ''] = pathAndQuery.split('?', 2)
     const query = new Map(new URLSearchParams(search))
     return new ApiCall({ ...this.#parts, method: 'GET', path, query, body: async () => ({}) })
+  }
+
+  /** Waits for room in the memory budget of HTTP, and holds it until the response is sent. */
+  async claimMemory(bytes: number): Promise<void> {
+    await this.#parts.memory?.take(bytes)
   }
 
   /** Has to be called before the change. `undo` is a call that brings back what was before. */

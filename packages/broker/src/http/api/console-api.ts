@@ -1,19 +1,36 @@
 // The API of the web console on one node: JSON under /api. The pages use nothing else, and scripts may, too.
 
-import { type HttpRequest, type HttpResponse, textOfBody } from '@weir/core'
+import {
+  type BodyLimits,
+  type HttpRequest,
+  type HttpResponse,
+  ownTurn,
+  textOfBody,
+} from '@weir/core'
 import type { PeerRequest, PeerResponse } from '../../coordinator/console-peers.ts'
 import type { Services } from '../../handlers/services.ts'
+import { ANONYMOUS } from '../../server/request-context.ts'
 import { AccessCheck, type Asker, COOKIE } from './access-check.ts'
 import { ApiCall, json } from './api-call.ts'
 import { ApiError, apiErrorOf } from './api-error.ts'
+import { noteChange } from './changes.ts'
 import { ConsoleState } from './console-state.ts'
 import { fieldsOf, optionalText } from './input.ts'
 import { route } from './routes.ts'
 import type { SchemaBook } from './schemas.ts'
 
 const PREFIX = '/api/'
-/** The limit for the body of a request, which may contain records to send. */
-const MAX_BODY_BYTES = 32 * 1024 * 1024
+/** @limit Console | Body of a login request | bytes | The request is refused with status 413. */
+export const MAX_LOGIN_BYTES = 16 * 1024
+/** @limit Console | Body of a request that sends records | bytes | The request is refused with status 413. */
+export const MAX_RECORDS_BODY_BYTES = 32 * 1024 * 1024
+/** @limit Console | Body of any other request | bytes | The request is refused with status 413. */
+export const MAX_BODY_BYTES = 4 * 1024 * 1024
+/** @limit Console | JSON in the body of a request | values | The request is refused with status 413 before it is parsed. */
+export const MAX_BODY_VALUES = 200_000
+const LOGIN_LIMITS: BodyLimits = { maxBytes: MAX_LOGIN_BYTES, json: { maxValues: 100 } }
+const RECORDS_PATH = /^topics\/[^/]+\/records$/
+const NOTED_PATH_CHARS = 200
 
 export class ConsoleApi {
   readonly #services: Services
@@ -54,7 +71,8 @@ export class ConsoleApi {
         method: request.method === 'HEAD' ? 'GET' : request.method,
         path,
         query: request.query,
-        body: async () => parsed(await request.readBody(MAX_BODY_BYTES)),
+        body: () => this.#bodyOf(request, path),
+        memory: request.memory,
         signal: request.signal,
         isFromPeer: false,
       })
@@ -62,6 +80,45 @@ export class ConsoleApi {
     } catch (error) {
       return this.#failure(error)
     }
+  }
+
+  async #bodyOf(request: HttpRequest, path: string): Promise<unknown> {
+    const maxBytes = RECORDS_PATH.test(path) ? MAX_RECORDS_BODY_BYTES : MAX_BODY_BYTES
+    const text = textOfBody(
+      await request.readBody({ maxBytes, json: { maxValues: MAX_BODY_VALUES } }),
+    )
+    const { clock } = this.#services.env
+    // Decoding, parsing and using a large body each take a turn of their own.
+    if (text.length > MAX_LOGIN_BYTES) await ownTurn(clock)
+    const body = parsedText(text)
+    if (text.length > MAX_LOGIN_BYTES) await ownTurn(clock)
+    return body
+  }
+
+  /** Lists a request that the front door has refused under Changes. Never rejects. */
+  async noteRefusal({ method, path, remoteAddress }: HttpRequest, reason: string): Promise<void> {
+    const call = new ApiCall({
+      services: this.#services,
+      state: this.#state,
+      user: {
+        principal: ANONYMOUS,
+        isCurrent: () => true,
+        mayRead: false,
+        host: remoteAddress,
+        mayChange: false,
+        csrfToken: null,
+      },
+      method,
+      path,
+      query: new Map(),
+      body: async () => ({}),
+      signal: new AbortController().signal,
+      isFromPeer: false,
+    })
+    call.note(
+      `requested ${method} ${path.slice(0, NOTED_PATH_CHARS)} from a page of another origin`,
+    )
+    await noteChange(call, new Error(reason))
   }
 
   /** Answers another node, which has checked the user. Never rejects. */
@@ -102,7 +159,7 @@ export class ConsoleApi {
     }
     if (request.method !== 'POST') throw new ApiError(405, 'METHOD', 'POST and DELETE only')
     await this.#checkLogin(request)
-    const session = await this.#logIn(parsed(await request.readBody(MAX_BODY_BYTES)))
+    const session = await this.#logIn(parsed(await request.readBody(LOGIN_LIMITS)))
     return {
       ...json({ csrfToken: session.csrfToken }),
       headers: { 'set-cookie': this.#cookie(session.id, null) },
@@ -147,8 +204,11 @@ export class ConsoleApi {
 }
 
 function parsed(body: Buffer): unknown {
-  if (body.length === 0) return {}
-  const text = textOfBody(body)
+  return parsedText(textOfBody(body))
+}
+
+function parsedText(text: string): unknown {
+  if (text === '') return {}
   try {
     return JSON.parse(text)
   } catch {

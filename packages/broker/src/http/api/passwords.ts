@@ -1,22 +1,24 @@
 // Checks user and password as the SASL listeners of this node do: PLAIN from the settings, SCRAM from the
 // metadata.
 
-import { type Env, errorMessage, ownTurn } from '@weir/core'
+import { type Env, ownTurn } from '@weir/core'
 import {
   credentialOfPassword,
   hash,
   isSameSecret,
   MIN_ITERATIONS,
   plainMessage,
+  plainStep,
+  type ScramMechanism,
 } from '@weir/security'
 import { hasPasswords } from '@weir/settings'
 import type { Services } from '../../handlers/services.ts'
-import { SettingsMechanisms } from '../../login/listener-mechanisms.ts'
+import { plainUsersOf } from '../../login/listener-mechanisms.ts'
 import { MetadataAccounts } from '../../login/metadata-accounts.ts'
 import { type KnownUser, passwordWatch } from '../../login/password-watch.ts'
+import { passwordWays } from '../../login/password-ways.ts'
 import type { Principal } from '../../server/request-context.ts'
 
-const SCRAM = ['SCRAM-SHA-512', 'SCRAM-SHA-256'] as const
 /** Scripts send their password with each call, and a check takes milliseconds. */
 const MAX_KEPT = 100
 /** The password of an unknown user is checked, too, or the time would tell who exists. */
@@ -75,25 +77,19 @@ export class Passwords {
 
   /** Null if the password is wrong. */
   async #find(user: string, password: string): Promise<KnownUser | null> {
-    for (const listener of this.#listeners) {
-      const { settings } = this.#services
-      const mechanisms = new SettingsMechanisms(this.#env, listener, settings, this.#accounts)
-      const { names } = mechanisms
-      try {
-        const step = await mechanisms.begin('PLAIN')?.step(plainMessage(user, password))
-        if (step?.kind === 'done') return { listener, mechanism: 'PLAIN', user }
-      } catch (error) {
-        this.#env.log.warn('cannot check a password', { listener, reason: errorMessage(error) })
-      }
-      for (const mechanism of SCRAM.filter(each => names.includes(each))) {
-        await ownTurn(this.#env.clock)
-        if (this.#hasScram(mechanism, user, password)) return { listener, mechanism, user }
-      }
+    for (const way of passwordWays(this.#services, this.#listeners, user)) {
+      const { listener, mechanism } = way
+      await ownTurn(this.#env.clock)
+      if (mechanism === 'PLAIN') {
+        const users = plainUsersOf(this.#services.settings.current, listener)
+        const step = plainStep(plainMessage(user, password), name => users.get(name) ?? null)
+        if (step.kind === 'done') return way
+      } else if (this.#hasScram(mechanism, user, password)) return way
     }
     return null
   }
 
-  #hasScram(mechanism: (typeof SCRAM)[number], user: string, password: string): boolean {
+  #hasScram(mechanism: ScramMechanism, user: string, password: string): boolean {
     const credential = this.#accounts.scram(mechanism, user, false)?.credential
     const given = credentialOfPassword(mechanism, password, credential ?? NOBODY)
     return credential !== undefined && isSameSecret(given.storedKey, credential.storedKey)

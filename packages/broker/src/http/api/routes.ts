@@ -1,6 +1,6 @@
 // The endpoints by method and path. A name with a colon in a pattern is one part of the path.
 
-import type { HttpResponse } from '@weir/core'
+import { findRoute, type HttpResponse, routesOf } from '@weir/core'
 import { hasOpenListener } from '@weir/settings'
 import { explainAccess, listAccess } from './access.ts'
 import type { ApiCall } from './api-call.ts'
@@ -77,14 +77,14 @@ const ENDPOINTS: readonly (readonly [method: string, pattern: string, Endpoint])
   ['GET', 'search', searchAll],
 ]
 
-const ROUTES = ENDPOINTS.map(([method, pattern, endpoint]) => ({
-  method,
-  parts: pattern.split('/'),
-  endpoint,
-}))
-
-/** Only nodes ask each other for these, and `weir console`. They change nothing. */
-const isOfNodes = (call: ApiCall) => call.path.startsWith('node/')
+const ROUTES = routesOf(
+  Object.fromEntries(
+    ENDPOINTS.map(([method, pattern, endpoint]) => [
+      `${method} ${pattern.replace(/:(\w+)/g, '{$1}')}`,
+      endpoint,
+    ]),
+  ),
+)
 
 /** Pages ask who is there before they offer to log in. `events` tells for each answer why there is none. */
 const BEFORE_LOGIN: ReadonlySet<string> = new Set(['me', 'events'])
@@ -94,21 +94,19 @@ export async function route(call: ApiCall): Promise<HttpResponse> {
   if (!call.user.mayRead && !BEFORE_LOGIN.has(call.path)) {
     throw notLoggedIn(call)
   }
-  const parts = call.path.split('/')
-  let isKnownPath = false
-  for (const { method, parts: pattern, endpoint } of ROUTES) {
-    const params = paramsOf(pattern, parts)
-    if (params === null) continue
-    isKnownPath = true
-    if (method !== call.method) continue
-    if (isOfNodes(call)) {
-      if (!call.isFromPeer) break
-    } else if (method !== 'GET') checkMayChange(call)
-    call.params = params
-    return await runNoted(call, endpoint)
+  const match = findRoute(ROUTES, call.method, call.path.split('/').map(decoded))
+  const partition = match.kind === 'found' ? match.parameters.get('partition') : undefined
+  if (match.kind === 'unknown' || !/^\d+$/.test(partition ?? '0')) {
+    throw new ApiError(404, 'UNKNOWN_PATH', `there is no /api/${call.path}`)
   }
-  if (isKnownPath) throw new ApiError(405, 'METHOD', `${call.method} is not possible here`)
-  throw new ApiError(404, 'UNKNOWN_PATH', `there is no /api/${call.path}`)
+  // Only other nodes and `weir console` ask for these, which change nothing. The decoded path decides.
+  const isOfNodes = decoded(call.path).startsWith('node/')
+  if (match.kind === 'wrongMethod' || (isOfNodes && !call.isFromPeer)) {
+    throw new ApiError(405, 'METHOD', `${call.method} is not possible here`)
+  }
+  if (!isOfNodes && call.method !== 'GET') checkMayChange(call)
+  call.params = Object.fromEntries(match.parameters)
+  return await runNoted(call, match.handler)
 }
 
 /** The node that the user asked has looked at its own weir.console.mode. Throws an ApiError. */
@@ -136,24 +134,6 @@ async function runNoted(call: ApiCall, endpoint: Endpoint): Promise<HttpResponse
     if (call.noted !== null) await noteChange(call, error)
     throw error
   }
-}
-
-function paramsOf(
-  pattern: readonly string[],
-  parts: readonly string[],
-): Record<string, string> | null {
-  if (pattern.length !== parts.length) return null
-  const params: Record<string, string> = {}
-  for (const [index, name] of pattern.entries()) {
-    const part = parts[index] ?? ''
-    if (!name.startsWith(':')) {
-      if (name !== part) return null
-    } else {
-      if (name === ':partition' && !/^\d+$/.test(part)) return null
-      params[name.slice(1)] = decoded(part)
-    }
-  }
-  return params
 }
 
 function decoded(part: string): string {

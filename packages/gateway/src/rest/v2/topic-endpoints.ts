@@ -24,6 +24,7 @@ import {
   orNull,
   text,
 } from '../json-schemas.ts'
+import { MAX_V2_RECORDS, PRODUCE_LIMITS } from '../limits.ts'
 import { type UsedSchema, unknownSchema, withSchemaId } from '../record-schemas.ts'
 import { notFound, RestError, restErrorOf } from '../rest-error.ts'
 import {
@@ -62,7 +63,7 @@ function newRecords(hasPartition: boolean): JsonSchema {
   const partition = hasPartition ? { 'partition?': orNull(int) } : {}
   return object({
     records: {
-      ...list(object({ 'key?': anything, 'value?': anything, ...partition }), 10_000),
+      ...list(object({ 'key?': anything, 'value?': anything, ...partition }), MAX_V2_RECORDS),
       minItems: 1,
     },
     'key_schema?': orNull(text),
@@ -72,7 +73,6 @@ function newRecords(hasPartition: boolean): JsonSchema {
   })
 }
 
-const MAX_BODY_BYTES = 8 * 1024 * 1024
 const FINAL_ERROR = 1
 const PASSING_ERROR = 2
 
@@ -172,7 +172,7 @@ const PRODUCE = {
   responseTypes: [PLAIN_TYPE],
 } as const
 const EXAMPLE = { records: [{ key: 'a2V5', value: 'aGVsbG8=' }] }
-const BODY = { types: [...FORMAT_TYPES, PLAIN_TYPE], maxBytes: MAX_BODY_BYTES, example: EXAMPLE }
+const BODY = { types: [...FORMAT_TYPES, PLAIN_TYPE], limits: PRODUCE_LIMITS, example: EXAMPLE }
 
 export const V2_TOPIC_ENDPOINTS: EndpointTable = {
   'GET /topics': {

@@ -3,15 +3,13 @@
 import {
   type DescribedGroup,
   describeGroup,
-  fetchGroupOffsets,
+  groupLag,
   listGroups,
-  listOffsets,
-  OFFSET_LATEST,
-  partitionKey,
+  type TopicPartition,
 } from '@weir/client'
 import type { EndpointTable, RestCall } from '../endpoint.ts'
 import { flag, int, long, orNull, text } from '../json-schemas.ts'
-import { notFound } from '../rest-error.ts'
+import { notFound, RestError } from '../rest-error.ts'
 import { LINK, link, listed, listSchema, resource, resourceSchema } from './resources.ts'
 
 const GROUP = resourceSchema({
@@ -52,6 +50,7 @@ const LAG_SUMMARY = resourceSchema({
 })
 /** Groups that are described at one time for a list. */
 const PARALLEL = 16
+const NAMED_GAPS = 20
 
 function groupPath(groupId: string): string {
   return `/consumer-groups/${encodeURIComponent(groupId)}`
@@ -102,38 +101,40 @@ interface Lag {
   readonly client_id: string
 }
 
-/** The lag in each partition for which the group has committed an offset. */
-async function lagsOf(call: RestCall): Promise<Lag[]> {
-  const { cluster } = call.user
-  const { groupId, members } = await groupOf(call)
-  const committed = await fetchGroupOffsets(cluster, groupId, null)
-  const queries = committed.map(({ topic, partition }) => {
-    return { topic, partition, timestamp: OFFSET_LATEST }
-  })
-  const ends = new Map(
-    (await listOffsets(cluster, queries)).map(({ request, value }) => [
-      partitionKey(request),
-      value?.offset,
-    ]),
-  )
-  const owners = new Map(
-    members.flatMap(member => member.assignment.map(each => [partitionKey(each), member] as const)),
-  )
-  return committed.map(({ topic, partition, offset }) => {
-    const key = partitionKey({ topic, partition })
-    const end = ends.get(key) ?? offset
-    const owner = owners.get(key)
-    return {
+/**
+ * The lag in each wanted partition for which the group has committed an offset. Throws RestError 503 if one of them
+ * is unknown: Confluent's format has only numbers, and any number would be wrong.
+ */
+async function lagsOf(
+  call: RestCall,
+  isWanted: (partition: TopicPartition) => boolean = () => true,
+): Promise<Lag[]> {
+  const lags: Lag[] = []
+  const gaps: string[] = []
+  for (const each of await groupLag(call.user.cluster, await groupOf(call))) {
+    const { topic, partition, committed, endOffset, lag, gap, member } = each
+    if (committed === null || !isWanted(each)) continue
+    if (endOffset === null || lag === null) {
+      gaps.push(`${topic}-${partition} (${gap})`)
+      continue
+    }
+    lags.push({
       topic_name: topic,
       partition_id: partition,
-      current_offset: offset,
-      log_end_offset: end,
-      lag: Math.max(0, end - offset),
-      consumer_id: owner?.memberId ?? '',
-      instance_id: owner?.groupInstanceId ?? null,
-      client_id: owner?.clientId ?? '',
-    }
-  })
+      current_offset: committed,
+      log_end_offset: endOffset,
+      lag,
+      consumer_id: member?.memberId ?? '',
+      instance_id: member?.groupInstanceId ?? null,
+      client_id: member?.clientId ?? '',
+    })
+  }
+  if (gaps.length === 0) return lags
+  const more = gaps.length > NAMED_GAPS ? ` and ${gaps.length - NAMED_GAPS} more partitions` : ''
+  const known = lags.reduce((sum, { lag }) => sum + lag, 0)
+  const rest = lags.length === 0 ? '' : `; the total lag is at least ${known}`
+  const named = gaps.slice(0, NAMED_GAPS).join(', ')
+  throw new RestError(503, 50003, `the lag is unknown in ${named}${more}${rest}`)
 }
 
 function lagResource(call: RestCall, lag: Lag) {
@@ -227,8 +228,7 @@ export const GROUP_ENDPOINTS: EndpointTable = {
     async handle(call) {
       const topic = call.path('topic_name')
       const index = call.pathNumber('partition_id')
-      const lags = await lagsOf(call)
-      const found = lags.find(lag => lag.topic_name === topic && lag.partition_id === index)
+      const [found] = await lagsOf(call, each => each.topic === topic && each.partition === index)
       if (found === undefined) throw notFound(`the group has no offset for ${topic}-${index}`)
       return lagResource(call, found)
     },

@@ -3,6 +3,7 @@
 import { isArray, isObject, type JsonValue } from '@weir/schemas'
 import { type EndpointTable, type RestCall, textIn, WholeResponse } from '../endpoint.ts'
 import { int, type JsonSchema, list, long, object, oneOf, orNull, text } from '../json-schemas.ts'
+import { MAX_V3_BATCH_RECORDS, PRODUCE_LIMITS } from '../limits.ts'
 import { badRequest } from '../rest-error.ts'
 import { RecordReports, reportOfFailure } from './record-reports.ts'
 
@@ -41,7 +42,6 @@ const REPORT: JsonSchema = {
   },
   required: ['error_code'],
 }
-const MAX_BATCH_BYTES = 8 * 1024 * 1024
 /** A whole response is sent for bodies up to this size, so that their connection can be used again. */
 const MAX_WHOLE_BYTES = 64 * 1024
 
@@ -104,9 +104,12 @@ export const RECORD_ENDPOINTS: EndpointTable = {
     summary: 'Produce up to 1,000 records and learn which of them failed',
     body: {
       schema: object({
-        entries: { ...list(object({ id: text, ...RECORD_MEMBERS }), 1_000), minItems: 1 },
+        entries: {
+          ...list(object({ id: text, ...RECORD_MEMBERS }), MAX_V3_BATCH_RECORDS),
+          minItems: 1,
+        },
       }),
-      maxBytes: MAX_BATCH_BYTES,
+      limits: PRODUCE_LIMITS,
       example: { entries: [{ id: '1', value: { type: 'STRING', data: 'hello' } }] },
     },
     status: 207,

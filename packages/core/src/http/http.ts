@@ -2,6 +2,20 @@
 // serves and how many of its requests may be under way, so that one that is slow or long (a search, a
 // stream) never keeps metrics and health from being answered.
 
+import type { MemoryClaim } from './memory-budget.ts'
+
+export interface JsonLimits {
+  readonly maxValues: number
+  /** Objects and arrays, which take more memory than other values; `maxValues` unless given. */
+  readonly maxContainers?: number
+}
+
+export interface BodyLimits {
+  readonly maxBytes: number
+  /** Given for a body that will be parsed as JSON. Its depth is then limited, too. */
+  readonly json?: JsonLimits
+}
+
 export interface HttpRequest {
   /** 'GET', 'POST' ... */
   readonly method: string
@@ -17,11 +31,13 @@ export interface HttpRequest {
   readonly signal: AbortSignal
   /**
    * The whole body, without a byte-order mark, and in UTF-8 if the mark says that it was UTF-16. Rejects with
-   * HttpError 413 if it is longer than the limit.
+   * HttpError 413 if it is past a limit. The body counts against the memory budget until the response is sent.
    */
-  readBody(limitBytes: number): Promise<Buffer>
-  /** The body in pieces, as fast as they are taken. */
+  readBody(limits: BodyLimits): Promise<Buffer>
+  /** The body in pieces, as fast as they are taken. The caller claims `memory` for what it keeps. */
   chunks(): AsyncIterable<Buffer>
+  /** The share of this request in the memory budget of the listener. */
+  readonly memory: MemoryClaim
 }
 
 export interface HttpResponse {
@@ -37,6 +53,10 @@ export interface HttpSite {
   serves(path: string, accept: string): boolean
   /** Requests of this site that may be under way at one time; others get 503. */
   readonly maxParallel: number
+  /** Whether a request past `maxParallel` waits for a while before it gets 503. */
+  readonly waitsForSlot?: boolean
+  /** Whether the site is served on connections past the limit of the listener, too. */
+  readonly isHealthCheck?: boolean
   handle(request: HttpRequest): Promise<HttpResponse>
 }
 

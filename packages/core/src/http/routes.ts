@@ -19,11 +19,11 @@ export type Match<Handler> =
 export function routesOf<Handler>(table: Readonly<Record<string, Handler>>): Route<Handler>[] {
   return Object.entries(table).map(([pattern, handler]) => {
     const [method = '', path = ''] = pattern.split(' ')
-    return { method, segments: split(path), handler }
+    return { method, segments: pathSegments(path), handler }
   })
 }
 
-export function split(path: string): string[] {
+export function pathSegments(path: string): string[] {
   return path.split('/').filter(segment => segment !== '')
 }
 

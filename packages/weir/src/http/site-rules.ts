@@ -1,0 +1,66 @@
+// The front door of a node, and the rule with which each site stands behind it.
+
+import { hostname } from 'node:os'
+import { consoleOf, type WeirNode } from '@weir/broker'
+import {
+  type Env,
+  FrontDoor,
+  type HttpResponse,
+  refusalText,
+  type SiteRule,
+  textResponse,
+} from '@weir/core'
+import { type BrokerSettings, hasPasswords } from '@weir/settings'
+
+export interface DoorSources {
+  readonly current: BrokerSettings
+  /** Null until the node has started. */
+  readonly node: WeirNode | null
+}
+
+export function frontDoorOf(env: Env, sources: DoorSources, listenHost: string): FrontDoor {
+  const machine = hostname()
+  return new FrontDoor(env, {
+    ownNames: () => {
+      const brokers = sources.node?.isBroker ? sources.node.services.metadata.brokers.values() : []
+      const advertised = [...brokers].flatMap(each => each.endpoints).map(({ host }) => host)
+      return [machine, listenHost, ...sources.current.get('weir.console.hosts'), ...advertised]
+    },
+    onAudit: (request, { error, message }) => {
+      const { node, current } = sources
+      // An unknown host name is usually a missing setting, and would push real changes out of the list.
+      if (error !== 'FOREIGN_ORIGIN' || !node?.isBroker) return
+      if (current.get('weir.console.mode') === 'off') return
+      const noted = consoleOf(node).then(api => api.noteRefusal(request, message))
+      env.log.background(noted, 'the note of a refused request')
+    },
+  })
+}
+
+export const CONSOLE_RULE: SiteRule = {
+  hasCookies: true,
+  checksPasswords: () => true,
+  respond: ({ status, error, message, fix }) =>
+    json(status, { error, message, ...(fix === null ? {} : { fix }) }),
+}
+
+export const METRICS_RULE: SiteRule = {
+  hasCookies: false,
+  checksPasswords: () => false,
+  respond: refusal => textResponse(refusal.status, `${refusalText(refusal)}\n`),
+}
+
+/** For the REST API and the schema registry, which ignore credentials on a node without users. */
+export function gatewayRule(sources: DoorSources): SiteRule {
+  return {
+    hasCookies: false,
+    checksPasswords: () =>
+      sources.node?.listeners.some(({ name }) => hasPasswords(sources.current, name)) === true,
+    respond: refusal =>
+      json(refusal.status, { error_code: refusal.status, message: refusalText(refusal) }),
+  }
+}
+
+function json(status: number, body: object): HttpResponse {
+  return { status, contentType: 'application/json', body: JSON.stringify(body) }
+}
