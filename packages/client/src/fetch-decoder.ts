@@ -6,9 +6,12 @@ import {
   batchLastOffset,
   batchPositions,
   batchProducerId,
+  batchSizeInBytes,
   isControl,
   isLogAppendTime,
   isTransactional,
+  KafkaError,
+  OutputLimitError,
   records,
   verifyBatchCrc,
 } from '@weir/protocol'
@@ -42,16 +45,32 @@ export interface FetchedRecords {
   readonly records: ConsumerRecord[]
   /** The next offset to fetch; the requested one if there were no records. */
   readonly nextOffset: number
+  /** An estimate of the memory of the records; 0 without limits. */
+  readonly memoryBytes: number
 }
+
+export interface DecodeLimits {
+  /** Decoding stops at this much memory. The other records are fetched again. */
+  readonly maxBytes: number
+  /** A batch that is larger when it is decompressed causes MESSAGE_TOO_LARGE. */
+  readonly maxBatchBytes: number
+}
+
+const MEMORY_PER_RECORD = 400
+const MEMORY_PER_HEADER = 200
 
 const CONTROL_ABORT = 0
 
 /** Throws RecordsError and ClientError on damaged data. */
-export function decodeFetched(fetched: FetchedBytes): FetchedRecords {
+export function decodeFetched(
+  fetched: FetchedBytes,
+  limits: DecodeLimits | null = null,
+): FetchedRecords {
   const { topic, partition, fetchOffset, records: data } = fetched
   const result: ConsumerRecord[] = []
   let nextOffset = fetchOffset
-  if (data === null) return { records: result, nextOffset }
+  let memoryBytes = 0
+  if (data === null) return { records: result, nextOffset, memoryBytes }
   const aborted = new AbortedFilter(fetched.abortedTransactions ?? [])
   for (const at of batchPositions(data)) {
     if (!verifyBatchCrc(data, at)) {
@@ -62,6 +81,7 @@ export function decodeFetched(fetched: FetchedBytes): FetchedRecords {
       )
     }
     const attributes = batchAttributes(data, at)
+    const startOffset = nextOffset
     nextOffset = Math.max(nextOffset, batchLastOffset(data, at) + 1)
     if (isControl(attributes)) {
       aborted.onControl(data, at)
@@ -69,12 +89,35 @@ export function decodeFetched(fetched: FetchedBytes): FetchedRecords {
     }
     if (isTransactional(attributes) && aborted.isAborted(data, at)) continue
     const isAppendTime = isLogAppendTime(attributes)
-    for (const record of records(data, at)) {
-      if (record.offset < fetchOffset) continue
-      result.push({ topic, partition, isLogAppendTime: isAppendTime, ...record })
+    try {
+      let payloadBytes = 0
+      for (const record of records(data, at, limits?.maxBatchBytes)) {
+        if (record.offset < fetchOffset) continue
+        if (limits !== null) {
+          if (memoryBytes > limits.maxBytes)
+            return { records: result, nextOffset: record.offset, memoryBytes }
+          // A record keeps its whole decompressed batch alive.
+          const whole = (record.value ?? record.key ?? record.headers[0]?.value)?.buffer
+          if (payloadBytes === 0 && whole !== undefined) {
+            payloadBytes = whole === data.buffer ? batchSizeInBytes(data, at) : whole.byteLength
+          }
+          memoryBytes += MEMORY_PER_RECORD + record.headers.length * MEMORY_PER_HEADER
+          if (memoryBytes > limits.maxBytes) memoryBytes += payloadBytes
+        }
+        result.push({ topic, partition, isLogAppendTime: isAppendTime, ...record })
+      }
+      memoryBytes += payloadBytes
+      if (limits !== null && memoryBytes > limits.maxBytes) break
+    } catch (error) {
+      if (limits === null || !(error instanceof OutputLimitError)) throw error
+      if (startOffset > fetchOffset)
+        return { records: result, nextOffset: startOffset, memoryBytes }
+      const size = `has more than ${limits.maxBatchBytes} bytes when it is decompressed`
+      const message = `the batch at offset ${fetchOffset} of ${topic}-${partition} ${size}. To skip it, set the position to ${nextOffset}`
+      throw new KafkaError('MESSAGE_TOO_LARGE', message)
     }
   }
-  return { records: result, nextOffset }
+  return { records: result, nextOffset, memoryBytes }
 }
 
 /** Tracks the aborted transactions of one response from batch to batch. */

@@ -4,7 +4,7 @@
 // Invariants: a partition with buffered records is not fetched again. If a partition was revoked or
 // repositioned during a fetch, its response is dropped, which is detected by the new position
 // object.
-import { ZERO_UUID } from '@weir/core'
+import { ownTurn, ZERO_UUID } from '@weir/core'
 import { type Decoded, type ErrorName, errorName, fetchApi, KafkaError } from '@weir/protocol'
 import {
   type IsolationLevel,
@@ -16,7 +16,7 @@ import {
 import { Backoff } from './backoff.ts'
 import type { Cluster, TopicInfo } from './cluster.ts'
 import { errorOf, isPassing } from './errors.ts'
-import { type ConsumerRecord, decodeFetched } from './fetch-decoder.ts'
+import { type ConsumerRecord, type DecodeLimits, decodeFetched } from './fetch-decoder.ts'
 import { groupByTopic, partitionKey, type TopicPartition } from './topic-partition.ts'
 
 export interface FetcherOptions {
@@ -27,6 +27,8 @@ export interface FetcherOptions {
   readonly isolationLevel?: IsolationLevel
   /** What to do if the position is outside the log; 'none' throws OFFSET_OUT_OF_RANGE. */
   readonly onOutOfRange?: 'earliest' | 'latest' | 'none'
+  /** For a fetcher inside a node: bounds the records of each response, and reports their memory. */
+  readonly decodeLimits?: (DecodeLimits & { readonly onDecoded: (bytes: number) => void }) | null
 }
 
 interface Position extends TopicPartition {
@@ -79,6 +81,7 @@ export class Fetcher {
       partitionMaxBytes: 1024 * 1024,
       isolationLevel: 'read_uncommitted',
       onOutOfRange: 'none',
+      decodeLimits: null,
       ...options,
     }
   }
@@ -291,11 +294,19 @@ export class Fetcher {
     const names = new Map(topics.map(({ topic }) => [topic.topicId, topic.name]))
     // A partition that always fails must not block the ones after it.
     const failures: unknown[] = []
+    const limits = this.#options.decodeLimits
+    let room = limits?.maxBytes ?? Number.POSITIVE_INFINITY
     for (const topic of answer.responses) {
       const name = topic.topic === '' ? names.get(topic.topicId) : topic.topic
       if (name === undefined) continue
       for (const partition of topic.partitions) {
-        await this.#onPartition(name, partition, positions).catch(error => failures.push(error))
+        if (room <= 0) break
+        if (limits !== null && partition.records?.length) await ownTurn(this.#cluster.env.clock)
+        try {
+          room -= await this.#onPartition(name, partition, positions)
+        } catch (error) {
+          failures.push(error)
+        }
       }
     }
     if (failures.length > 0) throw failures[0]
@@ -305,26 +316,35 @@ export class Fetcher {
     topic: string,
     answer: Decoded<typeof fetchApi.response>['responses'][number]['partitions'][number],
     asked: readonly Position[],
-  ): Promise<void> {
+  ): Promise<number> {
     const key = partitionKey({ topic, partition: answer.partitionIndex })
     const position = this.#positions.get(key)
     // The partition was revoked or repositioned during the fetch.
-    if (position === undefined || !asked.includes(position)) return
+    if (position === undefined || !asked.includes(position)) return 0
     if (answer.errorCode !== 0) {
       await this.#onPartitionError(position, errorName(answer.errorCode))
-      return
+      return 0
     }
-    const fetched = decodeFetched({
-      topic,
-      partition: position.partition,
-      fetchOffset: position.offset,
-      records: answer.records,
-      abortedTransactions:
-        this.#options.isolationLevel === 'read_committed' ? answer.abortedTransactions : null,
-    })
+    const fetched = decodeFetched(
+      {
+        topic,
+        partition: position.partition,
+        fetchOffset: position.offset,
+        records: answer.records,
+        abortedTransactions:
+          this.#options.isolationLevel === 'read_committed' ? answer.abortedTransactions : null,
+      },
+      this.#options.decodeLimits,
+    )
     position.highWatermark = answer.highWatermark
     position.offset = fetched.nextOffset
-    position.buffered.push(...fetched.records)
+    for (const record of fetched.records) position.buffered.push(record)
+    if (fetched.memoryBytes === 0) return 0
+    // The partitions that a limit has left out come first in the next fetch.
+    this.#positions.delete(key)
+    this.#positions.set(key, position)
+    this.#options.decodeLimits?.onDecoded(fetched.memoryBytes)
+    return fetched.memoryBytes
   }
 
   async #onPartitionError(position: Position, name: ErrorName): Promise<void> {

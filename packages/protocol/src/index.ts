@@ -101,7 +101,7 @@ export {
   forEachRecord,
   records,
 } from './records.ts'
-export { RecordsError } from './records-error.ts'
+export { OutputLimitError, RecordsError } from './records-error.ts'
 export type {
   ApiDefinition,
   Decoded,

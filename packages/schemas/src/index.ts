@@ -1,5 +1,5 @@
 export { bytesOfBase64 } from './data/base64.ts'
-export { DataError } from './data/data-error.ts'
+export { DataError, MAX_DATA_VALUES } from './data/data-error.ts'
 export { jsonValidator } from './data/json-validator.ts'
 export { formatTimestamp, parseTimestamp } from './data/proto-times.ts'
 export type { RecordCodec } from './data/record-codec.ts'
@@ -12,6 +12,7 @@ export {
   type SchemaRival,
   type SchemaSource,
 } from './examine.ts'
+export { jsonPieces } from './json/json-pieces.ts'
 export {
   isArray,
   isObject,
@@ -19,6 +20,7 @@ export {
   type JsonObject,
   type JsonValue,
   parseJson,
+  parseJsonInSteps,
   printJson,
 } from './json/json-text.ts'
 export {

@@ -3,6 +3,7 @@
 import { once } from 'node:events'
 import https from 'node:https'
 import net from 'node:net'
+import { Duplex } from 'node:stream'
 import tls from 'node:tls'
 import type { ServerTls } from '@weir/core'
 import { createNodeEnv, serveHttp } from '@weir/core/node'
@@ -94,6 +95,38 @@ t.test(
     await listener.close()
   },
 )
+
+t.test('the second halves of many TLS 1.2 handshakes take turns, too', async t => {
+  const listener = await listenKafka()
+  const held: { readonly socket: net.Socket; readonly flight: Buffer }[] = []
+  for (let count = 0; count < 40; count++) {
+    const socket = net.connect(listener.port, HERE)
+    const flight = await new Promise<Buffer>(resolve => {
+      let writes = 0
+      const write = (chunk: Buffer, _: unknown, done: () => void) => {
+        if (writes++ === 0) socket.write(chunk)
+        else resolve(Buffer.from(chunk))
+        done()
+      }
+      const between = new Duplex({ read: () => undefined, write })
+      socket.on('data', chunk => between.push(chunk))
+      tls.connect({ socket: between, maxVersion: 'TLSv1.2', rejectUnauthorized: false, ca: [] })
+    })
+    held.push({ socket, flight })
+  }
+  let turn = 0
+  const count = () => {
+    turn++
+    counter = setImmediate(count)
+  }
+  let counter = setImmediate(count)
+  for (const { socket, flight } of held) socket.write(flight)
+  const turns = await Promise.all(held.map(({ socket }) => once(socket, 'data').then(() => turn)))
+  clearImmediate(counter)
+  t.ok(new Set(turns).size > 20, `${new Set(turns).size} turns`)
+  for (const { socket } of held) socket.destroy()
+  await listener.close()
+})
 
 t.test('a client cannot make the server do a second handshake', async t => {
   const listener = await listenKafka()

@@ -76,7 +76,9 @@ export class FrontDoor {
     }
     if (this.#options.ownNames().some(own => own.toLowerCase() === name)) return null
     const message = `this node does not know itself as ${name.slice(0, SHOWN_CHARS)}`
-    return { status: 421, error: 'UNKNOWN_HOST', message, fix: 'add it to weir.console.hosts' }
+    // The sites for programs respond with 403 to everything that has an Origin.
+    const status = !rule.hasCookies && request.headers.has('origin') ? 403 : 421
+    return { status, error: 'UNKNOWN_HOST', message, fix: 'add it to weir.console.hosts' }
   }
 
   #audit(request: HttpRequest, refusal: Refusal): void {

@@ -4,6 +4,9 @@
 //
 // So one handshake goes on per turn of the event loop, and the addresses of the clients take turns. Reading
 // a hello takes 0.15 ms, too: after some in one turn, the other new connections wait before they are read.
+//
+// The second half of a handshake costs as much: the key exchange of TLS 1.2, and the check of a client
+// certificate. It cannot be paused, so once one has run, all other unfinished handshakes wait for a turn.
 
 import type tls from 'node:tls'
 import { setImmediate } from './real-timers.ts'
@@ -15,6 +18,8 @@ interface PausableHandle {
   /** Whether the socket wants data. */
   readonly reading: boolean
   oncertcb: () => void
+  onkeylog: () => void
+  enableKeylogCallback?(): void
   enableCertCb?(): void
   certCbDone(): void
   readStart(): void
@@ -26,10 +31,10 @@ interface Handshake {
   readonly handle: PausableHandle
   readonly address: string
   readonly onTurn: () => void
-  hasHello: boolean
+  state: 'new' | 'hello' | 'responding' | 'secondHalf' | 'done'
 }
 
-/** Those that are read from and have sent no hello yet. */
+/** Those that are read from and have not finished. */
 const expected = new Set<Handshake>()
 /** Those that are not read from, by address; the next one first. */
 const waiting = new Map<string, Set<Handshake>>()
@@ -39,11 +44,31 @@ let helloCount = 0
 export function takeTurns(socket: tls.TLSSocket, onTurn: () => void): void {
   const handle = (socket as unknown as { readonly _handle: PausableHandle | null })._handle
   if (handle?.enableCertCb === undefined) return
-  const handshake = { socket, handle, address: socket.remoteAddress ?? '', onTurn, hasHello: false }
+  const handshake: Handshake = {
+    socket,
+    handle,
+    address: socket.remoteAddress ?? '',
+    onTurn,
+    state: 'new',
+  }
   expected.add(handshake)
-  socket.once('close', () => expected.delete(handshake))
+  const onSecondHalf = () => {
+    if (handshake.state !== 'secondHalf') return
+    for (const other of expected)
+      if (other !== handshake && other.state === 'secondHalf') wait(other)
+  }
+  const onEnd = () => {
+    onSecondHalf()
+    handshake.state = 'done'
+    expected.delete(handshake)
+  }
+  socket.once('secure', onEnd).once('_tlsError', onEnd).once('close', onEnd)
+  // OpenSSL reports a finished key exchange only in this way, even if the client then stays silent. The secret
+  // that it passes is not looked at.
+  handle.onkeylog = onSecondHalf
+  handle.enableKeylogCallback?.()
   handle.oncertcb = () => {
-    handshake.hasHello = true
+    handshake.state = 'hello'
     wait(handshake)
     if (++helloCount >= MAX_HELLOS_PER_TURN) for (const other of expected) wait(other)
   }
@@ -65,12 +90,12 @@ function nextTurn(): void {
   if (waiting.size > 0) setImmediate(nextTurn)
   if (next === null) return
   if (next.handle.reading) next.handle.readStart()
-  if (!next.hasHello) {
-    expected.add(next)
-    return
-  }
+  if (next.state !== 'done') expected.add(next)
+  if (next.state !== 'hello') return
+  next.state = 'responding'
   next.onTurn()
   next.handle.certCbDone()
+  if (next.state === 'responding') next.state = 'secondHalf'
 }
 
 function takeNext(): Handshake | null {

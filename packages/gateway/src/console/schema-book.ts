@@ -1,7 +1,7 @@
 // What the web console shows of schemas: subjects with their versions, and data of records as JSON. Users
 // see what the registry's own API would show them.
 
-import { DataError, printJson, SchemaError } from '@weir/schemas'
+import { DataError, jsonPieces, SchemaError } from '@weir/schemas'
 import type { SubjectRights, Viewer } from '../access/subject-rights.ts'
 import { configFor } from '../registry/effective-settings.ts'
 import type { RegistryState } from '../registry/registry-state.ts'
@@ -17,6 +17,8 @@ export interface EncodedData {
   readonly header: Buffer | null
 }
 
+/** @limit Console | JSON of a key or value that is decoded with its schema | characters | The record is shown without its schema. */
+export const MAX_DECODED_CHARS = 4 * 1024 * 1024
 const PREFIX_BYTES = 5
 const GUID_MAGIC = 1
 const GUID_BYTES = 16
@@ -80,7 +82,13 @@ export class SchemaBook {
   #jsonOf(state: RegistryState, schema: StoredSchema, payload: Buffer) {
     try {
       const value = this.#schemas.use(state, schema).codec.decode(payload)
-      return { text: printJson(value), problem: null }
+      let text = ''
+      for (const piece of jsonPieces(value)) {
+        text += piece
+        if (text.length > MAX_DECODED_CHARS)
+          throw new DataError('', `more than ${MAX_DECODED_CHARS} characters as JSON`)
+      }
+      return { text, problem: null }
     } catch (error) {
       const isKnown =
         error instanceof DataError || error instanceof SchemaError || error instanceof RestError

@@ -31,6 +31,11 @@ export class JsonSplitter {
     return this.#depth === 0
   }
 
+  /** The bytes of the incomplete object. */
+  get keptBytes(): number {
+    return this.#restBytes
+  }
+
   /** The objects that end in this chunk. Throws HttpError. */
   push(chunk: Buffer): Buffer[] {
     const objects: Buffer[] = []
@@ -83,6 +88,10 @@ export class JsonSplitter {
     this.#checkSize(part.length)
     this.#rest.push(Buffer.from(part))
     this.#restBytes += part.length
+    // Tiny chunks cost far more than their bytes.
+    const [before, last] = this.#rest.slice(-2)
+    if (before !== undefined && last !== undefined && before.length < 1_024)
+      this.#rest.splice(-2, 2, Buffer.concat([before, last]))
   }
 
   #checkSize(bytes: number): void {

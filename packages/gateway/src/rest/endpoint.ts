@@ -3,6 +3,7 @@
 import type { BodyLimits, HttpRequest, HttpResponse } from '@weir/core'
 import type { JsonObject, JsonValue } from '@weir/schemas'
 import type { User } from '../access/users.ts'
+import type { Slices } from '../http/json-slices.ts'
 import type { JsonSchema } from './json-schemas.ts'
 import type { RecordSchemas } from './record-schemas.ts'
 import type { ConsumerInstances } from './v2/consumer-instances.ts'
@@ -18,6 +19,8 @@ export interface RestCall {
   readonly services: RestServices
   readonly request: HttpRequest
   readonly user: User
+  /** Long work asks it when to let other clients in. */
+  readonly slices: Slices
   /** Decoded. */
   readonly path: (name: string) => string
   /** A whole number from the path. Throws RestError 404. */

@@ -7,17 +7,12 @@ import {
   type JsonObject,
   type JsonValue,
   parseSchema,
-  printJson,
   type SchemaType,
 } from '@weir/schemas'
 import type { User } from '../access/users.ts'
+import type { Slices } from '../http/json-slices.ts'
 import { textIn } from './endpoint.ts'
-import {
-  type RecordSchemas,
-  type UsedSchema,
-  unknownSchema,
-  withSchemaId,
-} from './record-schemas.ts'
+import { encodeWith, type RecordSchemas, type UsedSchema, unknownSchema } from './record-schemas.ts'
 import { badRequest } from './rest-error.ts'
 
 export interface EncodedPart {
@@ -28,6 +23,7 @@ export interface EncodedPart {
 export interface PartPlace {
   readonly user: User
   readonly topic: string
+  readonly slices: Slices
   readonly part: 'key' | 'value'
 }
 
@@ -52,7 +48,7 @@ export function binaryOf(value: JsonValue): Buffer | null {
   return typeof value === 'string' ? bytesOfBase64(value) : null
 }
 
-/** A promise only where a schema is needed. Throws RestError and DataError. */
+/** A promise only for JSON and where a schema is needed. Throws RestError and DataError. */
 export function encodePart(
   schemas: RecordSchemas,
   place: PartPlace,
@@ -77,7 +73,8 @@ export function encodePart(
       return { type, bytes: data === null ? null : Buffer.from(data) }
     case 'JSON':
       // As in all other formats, null is no value: it deletes the key in a compacted topic.
-      return { type, bytes: data === null ? null : Buffer.from(printJson(data)) }
+      if (data === null) return { type, bytes: null }
+      return place.slices.print(data).then(pieces => ({ type, bytes: Buffer.concat(pieces) }))
     default:
       return encodeBySchema(schemas, place, value, data)
   }
@@ -108,7 +105,7 @@ async function encodeBySchema(
     throw badRequest(`schema ${schema.id} is ${schema.type}, not ${wanted}`)
   }
   const type = word ?? (schema.type === 'JSON' ? 'JSONSCHEMA' : schema.type)
-  return { type, bytes: data === null ? null : withSchemaId(schema.id, schema.codec.encode(data)) }
+  return { type, bytes: data === null ? null : encodeWith(schema, data) }
 }
 
 /** By its id, its text, its subject, or the newest one of the topic. */

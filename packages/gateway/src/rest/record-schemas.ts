@@ -1,6 +1,15 @@
 // The schemas of records in REST requests: found by id, by subject, or registered with the request.
 
-import { parseSchema, type RecordCodec, type SchemaType } from '@weir/schemas'
+import {
+  DataError,
+  isArray,
+  isObject,
+  type JsonValue,
+  MAX_DATA_VALUES,
+  parseSchema,
+  type RecordCodec,
+  type SchemaType,
+} from '@weir/schemas'
 import type { SubjectRights } from '../access/subject-rights.ts'
 import type { User } from '../access/users.ts'
 import { subjectMeant } from '../registry/effective-settings.ts'
@@ -19,8 +28,8 @@ export interface UsedSchema {
 }
 
 const INVALID_SCHEMA = [422, 42205] as const
-/** Larger ones would block the event loop for longer than 10 ms. */
-const MAX_SCHEMA_CHARS = 128 * 1024
+/** @limit REST Proxy | Schema of a record, with its references | characters | The record is refused with 422. */
+export const MAX_SCHEMA_CHARS = 128 * 1024
 
 export class RecordSchemas {
   readonly #topic: SchemaTopic
@@ -102,8 +111,22 @@ export function unknownSchema(what: string): RestError {
 
 const PREFIX_BYTES = 5
 
-/** As serializers write it: 0, the id, and the data. */
-export function withSchemaId(id: number, data: Buffer): Buffer {
+/** Counts down from `left`, and stops below 0. */
+function valuesLeft(value: JsonValue, left: number): number {
+  let rest = left - 1
+  if (!isArray(value) && !isObject(value)) return rest
+  for (const each of value.values()) {
+    if (rest < 0) break
+    rest = valuesLeft(each, rest)
+  }
+  return rest
+}
+
+/** As serializers write it: 0, the id, and the data. Throws DataError. */
+export function encodeWith({ id, codec }: UsedSchema, value: JsonValue): Buffer {
+  if (valuesLeft(value, MAX_DATA_VALUES) < 0)
+    throw new DataError('', `more than ${MAX_DATA_VALUES} values`)
+  const data = codec.encode(value)
   const bytes = Buffer.allocUnsafe(PREFIX_BYTES + data.length)
   bytes[0] = 0
   bytes.writeInt32BE(id, 1)

@@ -16,10 +16,10 @@ import {
   type JsonObject,
   type JsonValue,
   jsonValidator,
-  parseJson,
   SchemaError,
 } from '@weir/schemas'
 import { LOGIN_HEADERS, type Users } from '../access/users.ts'
+import { Slices } from '../http/json-slices.ts'
 import { acceptedType, bodyType } from '../http/media-types.ts'
 import { docsResponse } from './docs-page.ts'
 import {
@@ -104,14 +104,17 @@ export class RestSite implements HttpSite {
     }
     const { handler: row, parameters } = match
     const pathPart = (name: string) => parameters.get(name) ?? ''
+    const user = await this.#users.of(request)
+    const slices = new Slices(user.cluster.env.clock)
     const call: RestCall = {
       services: this.#services,
       request,
-      user: await this.#users.of(request),
+      user,
+      slices,
       path: pathPart,
       pathNumber: name => numberOf(pathPart(name)),
       query: request.query,
-      body: await this.#bodyOf(row, request),
+      body: await this.#bodyOf(row, request, slices),
       baseUrl,
     }
     if (parameters.has('cluster_id')) await checkCluster(call)
@@ -119,7 +122,7 @@ export class RestSite implements HttpSite {
   }
 
   /** Throws RestError and DataError. */
-  async #bodyOf({ body }: EndpointRow, request: HttpRequest): Promise<JsonObject> {
+  async #bodyOf({ body }: EndpointRow, request: HttpRequest, slices: Slices): Promise<JsonObject> {
     if (body?.isStreamed) {
       checkType(body, request)
       return new Map()
@@ -129,7 +132,8 @@ export class RestSite implements HttpSite {
     if (body === undefined && bytes.length === 0) return new Map()
     if (bytes.length === 0 && body?.isOptional === true) return new Map()
     if (body !== undefined) checkType(body, request)
-    const value = parseBody(bytes)
+    const value = await parseBody(bytes, slices)
+    if (slices.isOver) await slices.next()
     if (!isObject(value)) throw badRequest('the body is not a JSON object')
     if (body !== undefined) this.#validatorOf(body)(value)
     return value
@@ -142,9 +146,9 @@ export class RestSite implements HttpSite {
   }
 }
 
-function parseBody(bytes: Buffer): JsonValue {
+async function parseBody(bytes: Buffer, slices: Slices): Promise<JsonValue> {
   try {
-    return parseJson(textOfBody(bytes))
+    return await slices.parse(textOfBody(bytes))
   } catch (error) {
     if (!(error instanceof SchemaError)) throw error
     throw badRequest(bytes.length === 0 ? 'the body is missing' : error.message)

@@ -39,8 +39,10 @@ interface Token {
 }
 
 const TOKEN = /\s*(?:"((?:[^"\\]|\\.)*)"|([()])|(!=|>=|<=|[=<>~])|([^\s()=<>~!"]+|!))/y
-const MAX_TOKENS = 200
-const MAX_CHARS = 4_000
+/** @limit Console | Filter of a search | words | The search is refused with status 400. */
+export const MAX_TOKENS = 200
+/** @limit Console | Length of a filter | characters | The search is refused with status 400. */
+export const MAX_CHARS = 4_000
 
 /** Throws FilterError. Empty text is a filter for everything. */
 export function parseFilter(text: string): Filter {

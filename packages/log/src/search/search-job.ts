@@ -35,6 +35,8 @@ export interface SearchInput {
   readonly beforeMs: number
   /** The limit for the results; the newest ones are returned. */
   readonly maxHits: number
+  /** The same in bytes; the newest result is returned whatever its size. */
+  readonly maxHitBytes?: number
   /** The limit for each key, value and header; longer ones are cut. */
   readonly maxValueBytes: number
   /** Decompressed size of one batch at most; larger ones count as damaged. */
@@ -130,6 +132,7 @@ class WindowSearch {
   #places: number[] = []
   /** Oldest first, the newest `maxHits`. */
   readonly #hits: FoundRecord[] = []
+  #hitBytes = 0
   #isCut = false
   /** Null before the first batch. */
   #firstOffset: number | null = null
@@ -214,11 +217,21 @@ class WindowSearch {
     if (timestamp < fromMs || timestamp >= beforeMs) return
     const record = maskRecord(stored, masks)
     if (!matches(this.#filter, record)) return
-    this.#hits.push(foundRecord(record, maxValueBytes))
-    if (this.#hits.length <= maxHits) return
-    this.#hits.shift()
-    this.#isCut = true
+    const hit = foundRecord(record, maxValueBytes)
+    this.#hits.push(hit)
+    this.#hitBytes += sizeOf(hit)
+    const { maxHitBytes = Number.POSITIVE_INFINITY } = this.#input
+    while (this.#hits.length > maxHits || (this.#hits.length > 1 && this.#hitBytes > maxHitBytes)) {
+      this.#hitBytes -= sizeOf(this.#hits.shift() as FoundRecord)
+      this.#isCut = true
+    }
   }
+}
+
+/** An estimate of the memory of a result. */
+function sizeOf({ key, value, headers }: FoundRecord): number {
+  const of = (bytes: FoundBytes | null) => 100 + (bytes?.start.length ?? 0)
+  return headers.reduce((sum, each) => sum + each.key.length + of(each.value), of(key) + of(value))
 }
 
 export function foundRecord(record: DecodedRecord, maxValueBytes: number): FoundRecord {

@@ -18,13 +18,11 @@ import {
 } from '../json/json-text.ts'
 import { ByteReader } from './byte-reader.ts'
 import { ByteWriter } from './byte-writer.ts'
-import { below, DataError, MAX_DATA_DEPTH } from './data-error.ts'
+import { below, checkValueCount, DataError, MAX_DATA_DEPTH } from './data-error.ts'
 import { doubleOf, integerOf, jsonOfDouble, jsonOfFloat } from './json-numbers.ts'
 
 const INT_MAX = 2n ** 31n - 1n
 const LONG_MAX = 2n ** 63n - 1n
-/** Values that take no bytes, such as null: a short text could stand for billions of them. */
-const MAX_EMPTY_VALUES = 100_000
 
 /** Throws DataError. */
 export function writeAvro(type: AvroType, value: JsonValue): Buffer {
@@ -217,7 +215,7 @@ export function shown(value: JsonValue): string {
 
 class AvroReader {
   readonly #reader: ByteReader
-  #emptyValues = 0
+  #values = 0
 
   constructor(reader: ByteReader) {
     this.#reader = reader
@@ -226,6 +224,7 @@ class AvroReader {
   read(type: AvroType, depth: number): JsonValue {
     if (depth > MAX_DATA_DEPTH)
       throw new DataError('', `nested deeper than ${MAX_DATA_DEPTH} levels`)
+    checkValueCount(++this.#values)
     const reader = this.#reader
     switch (type.kind) {
       case 'primitive':
@@ -291,15 +290,7 @@ class AvroReader {
     const reader = this.#reader
     for (let count = reader.zigzag(); count !== 0; count = reader.zigzag()) {
       if (count < 0) reader.zigzag()
-      for (let index = 0; index < Math.abs(count); index++) {
-        const left = reader.left
-        readOne()
-        if (reader.left < left) continue
-        this.#emptyValues++
-        if (this.#emptyValues > MAX_EMPTY_VALUES) {
-          throw new DataError('', `more than ${MAX_EMPTY_VALUES} values without data`)
-        }
-      }
+      for (let index = 0; index < Math.abs(count); index++) readOne()
     }
   }
 }

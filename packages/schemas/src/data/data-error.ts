@@ -15,3 +15,11 @@ export class DataError extends Error {
 export function below(path: string, part: string | number): string {
   return path === '' ? String(part) : `${path}/${part}`
 }
+
+/** @limit REST Proxy | Key or value that is encoded or decoded with a schema, also in the console | values | The record is refused, or shown without its schema. */
+export const MAX_DATA_VALUES = 100_000
+
+/** Throws DataError. A few bytes can stand for very many values, such as nulls and defaults. */
+export function checkValueCount(count: number): void {
+  if (count > MAX_DATA_VALUES) throw new DataError('', `more than ${MAX_DATA_VALUES} values`)
+}

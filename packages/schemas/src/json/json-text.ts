@@ -37,6 +37,8 @@ const NEEDS_PARSING = /[\\\u0000-\u001f]/
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y
 const WORD = /true|false|null/y
 
+const STEP_VALUES = 1_000
+
 class JsonReader {
   readonly #text: string
   #at = 0
@@ -87,6 +89,45 @@ class JsonReader {
     return true
   }
 
+  /** As `readAll`, but with a pause after every few values. */
+  *readInSteps(): Generator<void, JsonValue> {
+    const open: { readonly into: JsonValue[] | Map<string, JsonValue>; name: string }[] = []
+    for (let count = 1; ; count++) {
+      if (count % STEP_VALUES === 0) yield
+      if (open.length > MAX_DEPTH) this.#value(open.length)
+      let value: JsonValue
+      const parent = open.at(-1)
+      if (parent?.into instanceof Map) parent.name = this.#name()
+      const isObjectNext = this.#isNext('{')
+      if (isObjectNext || this.#isNext('[')) {
+        value = isObjectNext ? new Map() : []
+        if (!this.#isNext(isObjectNext ? '}' : ']')) {
+          open.push({ into: value as JsonValue[] | Map<string, JsonValue>, name: '' })
+          continue
+        }
+      } else value = this.#value(open.length)
+      for (let top = open.at(-1); top !== undefined; top = open.at(-1)) {
+        if (top.into instanceof Map) top.into.set(top.name, value)
+        else top.into.push(value)
+        if (this.#isNext(',')) break
+        if (!this.#isNext(top.into instanceof Map ? '}' : ']')) throw this.#unexpected()
+        value = top.into
+        open.pop()
+      }
+      if (open.length > 0) continue
+      this.#take(SPACE)
+      if (this.#at < this.#text.length) throw this.#unexpected()
+      return value
+    }
+  }
+
+  #name(): string {
+    this.#take(SPACE)
+    const name = this.#takeText()
+    if (name === null || !this.#isNext(':')) throw this.#unexpected()
+    return this.#string(name)
+  }
+
   #value(depth: number): JsonValue {
     if (depth > MAX_DEPTH) throw new SchemaError(`JSON is nested deeper than ${MAX_DEPTH} levels`)
     if (this.#isNext('{')) return this.#object(depth)
@@ -104,10 +145,7 @@ class JsonReader {
     const members = new Map<string, JsonValue>()
     if (this.#isNext('}')) return members
     do {
-      this.#take(SPACE)
-      const name = this.#takeText()
-      if (name === null || !this.#isNext(':')) throw this.#unexpected()
-      members.set(this.#string(name), this.#value(depth + 1))
+      members.set(this.#name(), this.#value(depth + 1))
     } while (this.#isNext(','))
     if (!this.#isNext('}')) throw this.#unexpected()
     return members
@@ -142,6 +180,11 @@ class JsonReader {
 /** Throws SchemaError. */
 export function parseJson(text: string): JsonValue {
   return new JsonReader(text).readAll()
+}
+
+/** As `parseJson`, for a caller that does other work between the steps. */
+export function parseJsonInSteps(text: string): Generator<void, JsonValue> {
+  return new JsonReader(text).readInSteps()
 }
 
 export interface PrintOptions {

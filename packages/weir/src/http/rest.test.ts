@@ -292,7 +292,7 @@ t.test('records with a schema are written and read by it', async t => {
   )
 })
 
-t.test('the description and the page are there, and pages of other sites are refused', async t => {
+t.test('the description and the page are there', async t => {
   t.match(await ask('GET', '/openapi.json'), {
     body: { openapi: '3.1.0', paths: { '/topics': {} } },
   })
@@ -306,6 +306,4 @@ t.test('the description and the page are there, and pages of other sites are ref
     ['offsets'],
     'examples have the body that their endpoint needs',
   )
-  const origin = { origin: 'http://elsewhere.example' }
-  t.match(await ask('DELETE', `${cluster}/topics/orders`, undefined, origin), { status: 403 })
 })

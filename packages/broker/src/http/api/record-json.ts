@@ -3,7 +3,7 @@
 
 import { dateOfDays } from '@weir/core'
 import type { FoundBytes, FoundRecord } from '@weir/log'
-
+import { ApiError } from './api-error.ts'
 import type { DecodedData } from './schemas.ts'
 
 export interface ShownBytes {
@@ -84,6 +84,16 @@ function startOf(shown: ShownBytes, maxBytes: number): ShownBytes {
   // Not through a pair of characters.
   const jsonStart = json.slice(0, maxBytes).replace(/[\ud800-\udbff]$/, '')
   return { ...short, decoded: { ...decoded, text: jsonStart } }
+}
+
+/** @limit Console | Key, value or header that is downloaded or exported | bytes | A download gets status 413, and an export breaks off. */
+export const MAX_EXPORTED_BYTES = 16 * 1024 * 1024
+
+/** Throws an ApiError if a part of the record was cut: a file must not look whole then. */
+export function checkWhole({ partition, offset, key, value, headers }: ShownRecord): void {
+  if (![key, value, ...headers.map(each => each[1])].some(part => part?.isCut)) return
+  const message = `record ${partition}/${offset} is longer than ${MAX_EXPORTED_BYTES} bytes`
+  throw new ApiError(413, 'TOO_LARGE', message, "read it with 'weir consume'")
 }
 
 /** One line of an export that loses nothing. */

@@ -4,16 +4,18 @@ import type { HttpResponse } from '@weir/core'
 import { type ApiCall, json } from './api-call.ts'
 import { ApiError } from './api-error.ts'
 import { invalid, wholeNumber } from './input.ts'
-import type { ShownRecord } from './record-json.ts'
+import { checkWhole, MAX_EXPORTED_BYTES, type ShownRecord } from './record-json.ts'
 import { searchRecords } from './record-search.ts'
 import { bytesToRead, withSchemas } from './schemas.ts'
 import { topicOf } from './topic.ts'
 
 const SHOWN_BYTES = 20_000
-const ALL_BYTES = 64 * 1024 * 1024
+/** @limit Console | Key or value that is shown in full | bytes | The beginning is shown and marked as cut. */
+export const ALL_BYTES = 4 * 1024 * 1024
 
 export async function recordAt(call: ApiCall): Promise<HttpResponse> {
   const isAll = call.query.get('all') === '1'
+  if (isAll) await call.claimMemory(ALL_BYTES * 8)
   const record = await findRecord(call, isAll ? ALL_BYTES : bytesToRead(call, SHOWN_BYTES))
   const shownBytes = isAll ? ALL_BYTES : SHOWN_BYTES
   const [shown] = await withSchemas(call, call.param('topic'), [record], shownBytes)
@@ -21,7 +23,10 @@ export async function recordAt(call: ApiCall): Promise<HttpResponse> {
 }
 
 export async function recordValue(call: ApiCall): Promise<HttpResponse> {
-  const { value, partition, offset } = await findRecord(call, ALL_BYTES)
+  await call.claimMemory(MAX_EXPORTED_BYTES * 2)
+  const record = await findRecord(call, MAX_EXPORTED_BYTES)
+  checkWhole(record)
+  const { value, partition, offset } = record
   const { text, base64 } = value ?? { text: '' }
   const name = `${call.param('topic')}-${partition}-${offset}`
   return {

@@ -7,7 +7,7 @@ import { FilterError, parseFilter } from '@weir/log'
 import { type ApiCall, json } from './api-call.ts'
 import { ApiError } from './api-error.ts'
 import { bodyOf, invalid, queryNumber, wholeNumber } from './input.ts'
-import { CSV_HEAD, csvLine, jsonLine } from './record-json.ts'
+import { CSV_HEAD, checkWhole, csvLine, jsonLine, MAX_EXPORTED_BYTES } from './record-json.ts'
 import { type SearchOptions, type SearchPiece, searchRecords } from './record-search.ts'
 import { bytesToRead, withSchemas } from './schemas.ts'
 import { copyHere, type SliceRequest, searchSlice } from './search-slice.ts'
@@ -15,9 +15,9 @@ import { topicOf } from './topic.ts'
 
 const DEFAULT_LIMIT = 100
 const MAX_LIMIT = 1_000
-const MAX_EXPORTED = 1_000_000
+/** @limit Console | Export | records | The export has the newest records. */
+export const MAX_EXPORTED = 1_000_000
 const SHOWN_BYTES = 1_000
-const EXPORTED_BYTES = 32 * 1024 * 1024
 
 const EXPORTS = {
   jsonl: { contentType: 'application/x-ndjson', head: '', line: jsonLine },
@@ -48,7 +48,7 @@ export async function findRecords(call: ApiCall): Promise<HttpResponse> {
     before: offsetsIn(call.query.get('before')),
     after: offsetsIn(call.query.get('after')),
     limit: Math.max(1, Math.min(queryNumber(call, 'limit') ?? preset, maxLimit)),
-    maxValueBytes: format === undefined ? bytesToRead(call, SHOWN_BYTES) : EXPORTED_BYTES,
+    maxValueBytes: format === undefined ? bytesToRead(call, SHOWN_BYTES) : MAX_EXPORTED_BYTES,
   }
   if (format !== undefined) checkReadable(call, options)
   const pieces = inTurn(call, options)
@@ -64,6 +64,7 @@ export async function findRecords(call: ApiCall): Promise<HttpResponse> {
       yield head
       for await (const piece of pieces) {
         if (piece.kind === 'hits') {
+          for (const hit of piece.hits) checkWhole(hit)
           // People read CSV; the lines of JSON have the exact bytes.
           const isRead = format === 'csv'
           const hits = isRead ? await withSchemas(call, name, piece.hits) : piece.hits

@@ -42,6 +42,8 @@ export interface Slice {
 
 /** Decompressed size of one batch at most; larger ones count as damaged. */
 const MAX_BATCH_BYTES = 128 * 1024 * 1024
+/** The records of one slice; the next slice has the older ones. */
+const MAX_HIT_BYTES = 4 * 1024 * 1024
 const MAX_BYTES_HERE = 256 * 1024
 const MAX_BATCH_BYTES_HERE = 2 * 1024 * 1024
 
@@ -91,11 +93,14 @@ export async function searchSlice(call: ApiCall, request: SliceRequest): Promise
     fromMs: request.fromMs ?? Number.NEGATIVE_INFINITY,
     beforeMs: beforeMs ?? Number.POSITIVE_INFINITY,
     maxHits,
+    maxHitBytes: MAX_HIT_BYTES,
     maxValueBytes,
     maxBatchBytes: MAX_BATCH_BYTES,
     masks: masksFor(call, topic),
   }
-  const found = findHere(services, input) ?? (await services.env.workers.run(searchWindow, input))
+  const found =
+    findHere(services, input) ??
+    (await call.state.searches.inWorker.run(() => services.env.workers.run(searchWindow, input)))
   // A window that could not be read, or without a batch before the offset, must not be tried for ever.
   const next = Math.min(found.searchedFrom, beforeOffset - 1)
   const left = Math.max(0, next - fromOffset)

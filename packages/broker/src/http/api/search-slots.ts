@@ -1,11 +1,13 @@
 // Bounds the searches that run at one time on a node. Others wait for their turn, in order.
 
-import type { Clock } from '@weir/core'
+import { type Clock, FewAtOnce } from '@weir/core'
 
 const MAX_RUNNING = 2
 const POLL_MS = 50
 
 export class SearchSlots {
+  /** A slice may decompress a very large batch, so only one is in a worker thread at a time. */
+  readonly inWorker = new FewAtOnce(1)
   readonly #clock: Clock
   #running = 0
 

@@ -2,7 +2,7 @@
 // null, or {"base64":…}. Keys go to the partitions that Kafka's clients choose.
 
 import { partitionOfKey } from '@weir/client'
-import type { HttpResponse } from '@weir/core'
+import { type HttpResponse, ownTurn } from '@weir/core'
 import { type NewRecord, produceApi, RecordBatchBuilder } from '@weir/protocol'
 import { type ApiCall, json, throwKafkaError } from './api-call.ts'
 import { ApiError } from './api-error.ts'
@@ -12,7 +12,8 @@ import { topicOf } from './topic.ts'
 
 const TIMEOUT_MS = 30_000
 const ALL_REPLICAS = -1
-const MAX_RECORDS = 10_000
+/** @limit Console | Records sent in one request | records | The request is refused with status 400. */
+export const MAX_RECORDS = 10_000
 
 interface Sent {
   readonly partition: number
@@ -29,10 +30,13 @@ export async function sendRecords(call: ApiCall): Promise<HttpResponse> {
   const byPartition = new Map<number, Fields[]>()
   for (const record of given) {
     const partition = partitionOf(call, record, partitions.length)
-    byPartition.set(partition, [...(byPartition.get(partition) ?? []), record])
+    const records = byPartition.get(partition) ?? []
+    records.push(record)
+    byPartition.set(partition, records)
   }
   // All or none: partitions are sent to one by one.
   for (const record of given) newRecord(record, call.nowMs)
+  await ownTurn(call.services.env.clock)
   for (const partition of byPartition.keys()) leaderOf(call, name, partition)
   if (call.isDryRun) return json({ sent: [], partitions: [...byPartition.keys()] })
   // The node that was asked first has noted it.

@@ -1,7 +1,7 @@
 // /consumers of the v2 API.
 
 import type { StartPosition, TopicPartition } from '@weir/client'
-import { isArray, JsonNumber, type JsonObject, type JsonValue, printJson } from '@weir/schemas'
+import { isArray, JsonNumber, type JsonObject, type JsonValue } from '@weir/schemas'
 import { type EndpointTable, type RestCall, textIn, WholeResponse } from '../endpoint.ts'
 import { anything, int, list, long, object, oneOf, text } from '../json-schemas.ts'
 import { badRequest, RestError } from '../rest-error.ts'
@@ -25,7 +25,11 @@ const OFFSETS = object({ offsets: OFFSET_LIST })
 const RECORD = object({ topic: text, key: anything, value: anything, partition: int, offset: long })
 const MAX_TIMEOUT_MS = 30_000
 const DEFAULT_TIMEOUT_MS = 1_000
-const MAX_RESPONSE_BYTES = 16 * 1024 * 1024
+/** @limit REST Proxy | Records in a response of a v2 consumer, which has at least one | bytes | The next response has the other records. */
+export const MAX_RESPONSE_BYTES = 16 * 1024 * 1024
+/** @limit REST Proxy | One record of a v2 consumer as JSON | bytes | The request gets status 413, which names the offset. */
+export const MAX_RECORD_JSON_BYTES = 32 * 1024 * 1024
+const COMMA = Buffer.from(',')
 const TYPES = [PLAIN_TYPE, 'application/json']
 const PARTITIONS_BODY = {
   types: TYPES,
@@ -99,23 +103,27 @@ async function readRecords(call: RestCall): Promise<WholeResponse> {
     timeoutMs: limit('timeout', DEFAULT_TIMEOUT_MS, MAX_TIMEOUT_MS),
     maxBytes: limit('max_bytes', MAX_RESPONSE_BYTES, MAX_RESPONSE_BYTES),
     signal: call.request.signal,
+    memory: call.request.memory,
   }
-  const { schemas } = call.services
   const lines = await instance.poll(limits, async record => {
     const { topic, partition, offset, key, value } = record
     const members: [string, JsonValue][] = [
       ['topic', topic],
-      ['key', await decodePart(schemas, format, key)],
-      ['value', await decodePart(schemas, format, value)],
+      ['key', await decodePart(call, format, key)],
+      ['value', await decodePart(call, format, value)],
       ['partition', new JsonNumber(String(partition))],
       ['offset', new JsonNumber(String(offset))],
     ]
-    return printJson(new Map(members))
+    return Buffer.concat(await call.slices.print(new Map(members), MAX_RECORD_JSON_BYTES))
   })
   return new WholeResponse({
     status: 200,
     contentType: mediaTypeOf(format),
-    body: `[${lines.join()}]`,
+    body: Buffer.concat([
+      Buffer.from('['),
+      ...lines.flatMap(line => [COMMA, line]).slice(1),
+      Buffer.from(']'),
+    ]),
   })
 }
 

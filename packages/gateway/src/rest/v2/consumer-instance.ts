@@ -6,6 +6,7 @@ import {
   type ConsumerRecord,
   commitGroupOffsets,
   Fetcher,
+  type FetcherOptions,
   fetchGroupOffsets,
   GroupConsumer,
   listOffsets,
@@ -16,10 +17,11 @@ import {
   type StartPosition,
   type TopicPartition,
 } from '@weir/client'
-import type { Net } from '@weir/core'
+import { MEMORY_PER_BODY_BYTE, type MemoryClaim, type Net } from '@weir/core'
 import { matchesPattern } from '@weir/schemas'
 import type { User } from '../../access/users.ts'
 import { badRequest, RestError, restErrorOf } from '../rest-error.ts'
+import type { ConsumerBuffers } from './consumer-buffers.ts'
 import type { Format } from './formats.ts'
 
 export interface ConsumerSettings {
@@ -33,6 +35,7 @@ export interface PollLimits {
   readonly maxBytes: number
   /** Aborted when the client is gone. */
   readonly signal: AbortSignal
+  readonly memory: MemoryClaim
 }
 
 type Source =
@@ -46,6 +49,12 @@ type Source =
 
 const EXCLUSIVE = 40903
 const RECORD_OVERHEAD_BYTES = 50
+/** @limit REST Proxy | Decompressed batch that a v2 consumer reads | bytes | The request gets status 413, which names the offset to continue at. */
+export const MAX_BATCH_BYTES = 16 * 1024 * 1024
+const FETCH_BYTES = 2 * 1024 * 1024
+const DECODED_BYTES = 8 * 1024 * 1024
+/** The memory for parsed JSON, per byte of a record. */
+const MEMORY_PER_JSON_BYTE = 64
 
 export class ConsumerInstance {
   readonly principal: string
@@ -59,11 +68,19 @@ export class ConsumerInstance {
   #source: Source = { kind: 'none' }
   /** Records that were fetched and did not fit into the last response. */
   #left: ConsumerRecord[] = []
+  readonly #buffers: ConsumerBuffers
+  #isShowing = false
   #running = 0
   #isClosing = false
   #last: Promise<unknown> = Promise.resolve()
 
-  constructor({ principal, cluster }: User, groupId: string, settings: ConsumerSettings) {
+  constructor(
+    { principal, cluster }: User,
+    groupId: string,
+    settings: ConsumerSettings,
+    buffers: ConsumerBuffers,
+  ) {
+    this.#buffers = buffers
     this.principal = principal
     this.#groupId = groupId
     this.settings = settings
@@ -87,6 +104,27 @@ export class ConsumerInstance {
 
   get isBusy(): boolean {
     return this.#running > 0
+  }
+
+  get #fetchLimits(): FetcherOptions {
+    const onDecoded = (bytes: number) => this.#buffers.add(this, bytes)
+    const decodeLimits = { maxBytes: DECODED_BYTES, maxBatchBytes: MAX_BATCH_BYTES, onDecoded }
+    return { maxBytes: FETCH_BYTES, decodeLimits }
+  }
+
+  /** Forgets the records that were fetched and not returned, so that they are fetched again. */
+  dropBuffered(): boolean {
+    if (this.#isShowing) return false
+    if (this.#source.kind === 'none') return true
+    const reader = this.#source.kind === 'topics' ? this.#source.consumer : this.#source.fetcher
+    const first = new Map(this.#left.toReversed().map(each => [partitionKey(each), each.offset]))
+    reader.seek(
+      reader
+        .positions()
+        .map(each => ({ ...each, offset: first.get(partitionKey(each)) ?? each.offset })),
+    )
+    this.#left = []
+    return true
   }
 
   /** Runs one request after the other. */
@@ -116,6 +154,7 @@ export class ConsumerInstance {
       if (this.#source.kind === 'partitions') throw exclusive()
       await this.#end()
       const consumer = new GroupConsumer(this.#cluster, {
+        ...this.#fetchLimits,
         groupId: this.#groupId,
         topics,
         startAt: this.settings.startAt,
@@ -150,7 +189,10 @@ export class ConsumerInstance {
       const starts = await this.#ends(missing, this.settings.startAt)
       const onOutOfRange = this.settings.startAt
       if (this.#source.kind === 'none') {
-        this.#source = { kind: 'partitions', fetcher: new Fetcher(this.#cluster, { onOutOfRange }) }
+        this.#source = {
+          kind: 'partitions',
+          fetcher: new Fetcher(this.#cluster, { ...this.#fetchLimits, onOutOfRange }),
+        }
       }
       if (this.#source.kind !== 'partitions') return
       this.#source.fetcher.assign([...committed, ...starts])
@@ -176,10 +218,10 @@ export class ConsumerInstance {
    * Records up to the limit as `show` makes them, or none. What the last call returned counts as processed.
    * A record that cannot be shown stays the next one, and so do all if the client is gone.
    */
-  async poll<T>(
-    { timeoutMs, maxBytes, signal }: PollLimits,
-    show: (record: ConsumerRecord) => Promise<T>,
-  ): Promise<readonly T[]> {
+  async poll(
+    { timeoutMs, maxBytes, signal, memory }: PollLimits,
+    show: (record: ConsumerRecord) => Promise<Buffer>,
+  ): Promise<readonly Buffer[]> {
     return await this.#alone(async () => {
       if (signal.aborted) return []
       if (this.#source.kind === 'none') {
@@ -193,24 +235,46 @@ export class ConsumerInstance {
         this.#left = await reader.poll(signal.aborted || this.#isClosing ? 0 : timeoutMs)
         signal.removeEventListener('abort', wakeUp)
       }
-      let bytes = 0
-      const shown: T[] = []
-      for (const record of this.#left) {
-        bytes += RECORD_OVERHEAD_BYTES + (record.key?.length ?? 0) + (record.value?.length ?? 0)
-        // One record is always returned, however large it is.
-        if (shown.length > 0 && bytes > maxBytes) break
-        try {
-          shown.push(await show(record))
-        } catch (error) {
-          // The next call says what is wrong with it.
-          if (shown.length > 0) break
-          throw failureAt(record, error)
-        }
+      const largest = this.#left.reduce((most, record) => Math.max(most, sizeOf(record)), 0)
+      const parsedBytes = this.settings.format === 'binary' ? 0 : largest * MEMORY_PER_JSON_BYTE
+      const heldBytes = this.#left.length === 0 ? 0 : this.#buffers.bytesOf(this)
+      await memory.take(heldBytes * MEMORY_PER_BODY_BYTE + parsedBytes)
+      this.#isShowing = true
+      try {
+        const shown = await this.#show(maxBytes, show)
+        if (signal.aborted) return []
+        this.#left.splice(0, shown.length)
+        if (shown.length > 0 && this.#left.length === 0) this.#buffers.release(this, heldBytes)
+        return shown
+      } finally {
+        this.#isShowing = false
+        memory.give(parsedBytes)
       }
-      if (signal.aborted) return []
-      this.#left.splice(0, shown.length)
-      return shown
     })
+  }
+
+  async #show(
+    maxBytes: number,
+    show: (record: ConsumerRecord) => Promise<Buffer>,
+  ): Promise<Buffer[]> {
+    let bytes = 0
+    let shownBytes = 0
+    const shown: Buffer[] = []
+    for (const record of this.#left) {
+      bytes += sizeOf(record)
+      // One record is always returned, however large it is. Data with a schema can grow a lot as JSON.
+      if (shown.length > 0 && (bytes > maxBytes || shownBytes > MAX_BATCH_BYTES)) break
+      try {
+        const line = await show(record)
+        shown.push(line)
+        shownBytes += line.length
+      } catch (error) {
+        // The next call says what is wrong with it.
+        if (shown.length > 0) break
+        throw failureAt(record, error)
+      }
+    }
+    return shown
   }
 
   /** Everything that was returned. */
@@ -285,9 +349,14 @@ export class ConsumerInstance {
     }
     this.#source = { kind: 'none' }
     this.#left = []
+    this.#buffers.clear(this)
     if (source.kind === 'topics') await source.consumer.close()
     else if (source.kind === 'partitions') source.fetcher.close()
   }
+}
+
+function sizeOf({ key, value }: ConsumerRecord): number {
+  return RECORD_OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0)
 }
 
 function failureAt({ topic, partition, offset }: ConsumerRecord, error: unknown): unknown {

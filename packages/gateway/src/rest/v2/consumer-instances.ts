@@ -4,17 +4,20 @@
 import { type Env, randomUuid } from '@weir/core'
 import type { User } from '../../access/users.ts'
 import { notFound, RestError } from '../rest-error.ts'
+import { ConsumerBuffers } from './consumer-buffers.ts'
 import { ConsumerInstance, type ConsumerSettings } from './consumer-instance.ts'
 
 const IDLE_MS = 300_000
 const CHECK_MS = 10_000
-const MAX_INSTANCES = 1_000
+/** @limit REST Proxy | v2 consumers on a node | consumers | A new one is refused with status 503. */
+export const MAX_INSTANCES = 1_000
 const NAME_TAKEN = 40902
 const UNKNOWN_INSTANCE = 40403
 
 export class ConsumerInstances {
   readonly #env: Env
   readonly #instances = new Map<string, ConsumerInstance>()
+  readonly #buffers = new ConsumerBuffers()
   #isClosed = false
   #isChecking = false
 
@@ -37,7 +40,7 @@ export class ConsumerInstances {
     if (this.#instances.has(key)) {
       throw new RestError(409, NAME_TAKEN, `group '${groupId}' has a consumer '${id}' already`)
     }
-    this.#instances.set(key, new ConsumerInstance(user, groupId, settings))
+    this.#instances.set(key, new ConsumerInstance(user, groupId, settings, this.#buffers))
     this.#checkLater()
     return id
   }

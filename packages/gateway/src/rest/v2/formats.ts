@@ -1,16 +1,17 @@
 // The formats of records in the v2 API, which stand in media types: application/vnd.kafka.json.v2+json.
 
+import { JsonDepthError } from '@weir/core'
 import {
   isObject,
   type JsonObject,
   type JsonValue,
-  parseJson,
-  printJson,
   SchemaError,
   type SchemaType,
 } from '@weir/schemas'
+import type { Slices } from '../../http/json-slices.ts'
+import type { RestCall } from '../endpoint.ts'
+import { PRODUCE_LIMITS } from '../limits.ts'
 import { binaryOf } from '../record-parts.ts'
-import type { RecordSchemas } from '../record-schemas.ts'
 import { badRequest } from '../rest-error.ts'
 
 export const PLAIN_TYPE = 'application/vnd.kafka.v2+json'
@@ -41,9 +42,13 @@ export function schemaTypeOf(format: Format): SchemaType | null {
 }
 
 /** For formats without schemas. Throws RestError. */
-export function encodePlain(format: Format, value: JsonValue): Buffer | null {
+export async function encodePlain(
+  slices: Slices,
+  format: Format,
+  value: JsonValue,
+): Promise<Buffer | null> {
   if (value === null) return null
-  if (format === 'json') return Buffer.from(printJson(value))
+  if (format === 'json') return Buffer.concat(await slices.print(value))
   const bytes = binaryOf(value)
   if (bytes === null) throw badRequest('keys and values of the format binary are base64')
   return bytes
@@ -53,16 +58,16 @@ const PREFIX_BYTES = 5
 
 /** As the consumer of this format sees it. Throws RestError, DataError and RegistryError. */
 export async function decodePart(
-  schemas: RecordSchemas,
+  call: RestCall,
   format: Format,
   bytes: Buffer | null,
 ): Promise<JsonValue> {
   if (bytes === null) return null
   if (format === 'binary') return bytes.toString('base64')
-  if (format === 'json') return jsonOf(bytes)
+  if (format === 'json') return await jsonOf(call, bytes)
   const schema =
     bytes.length >= PREFIX_BYTES && bytes[0] === 0
-      ? await schemas.byId(bytes.readInt32BE(1))
+      ? await call.services.schemas.byId(bytes.readInt32BE(1))
       : undefined
   // A key without a schema beside values that have one.
   if (schema === undefined) return bytes.toString('utf8')
@@ -70,12 +75,13 @@ export async function decodePart(
   return value
 }
 
-function jsonOf(bytes: Buffer): JsonValue {
+async function jsonOf({ slices }: RestCall, bytes: Buffer): Promise<JsonValue> {
   const text = bytes.toString('utf8')
   try {
-    return parseJson(text)
+    if (/^\s*[[{]/.test(text)) await slices.measure(bytes, PRODUCE_LIMITS.json)
+    return await slices.parse(text)
   } catch (error) {
-    if (!(error instanceof SchemaError)) throw error
+    if (!(error instanceof SchemaError || error instanceof JsonDepthError)) throw error
     // A text that another client wrote.
     return text
   }

@@ -9,6 +9,8 @@ import {
   OFFSET_EARLIEST,
   OFFSET_LATEST,
   type PartitionInfo,
+  type ProducerRecord,
+  type RecordMetadata,
 } from '@weir/client'
 import { JsonNumber, type JsonObject, type JsonValue } from '@weir/schemas'
 import { bodyType } from '../../http/media-types.ts'
@@ -25,7 +27,7 @@ import {
   text,
 } from '../json-schemas.ts'
 import { MAX_V2_RECORDS, PRODUCE_LIMITS } from '../limits.ts'
-import { type UsedSchema, unknownSchema, withSchemaId } from '../record-schemas.ts'
+import { encodeWith, type UsedSchema, unknownSchema } from '../record-schemas.ts'
 import { notFound, RestError, restErrorOf } from '../rest-error.ts'
 import {
   encodePlain,
@@ -123,41 +125,43 @@ async function schemaOf(
   return await services.schemas.register(user, subject, { type, text: schema })
 }
 
-function encode(format: Format, schema: UsedSchema | null, value: JsonValue): Buffer | null {
-  if (value === null || schema === null) return encodePlain(format, value)
-  return withSchemaId(schema.id, schema.codec.encode(value))
-}
-
 async function produce(call: RestCall, fixedPartition?: number) {
-  const { user, request, path } = call
+  const { user, request, path, slices } = call
   const topic = path('topic_name')
   await user.cluster.topic(topic)
   const format = formatOf(bodyType(request.headers.get('content-type')) ?? '') ?? 'binary'
   const keySchema = await schemaOf(call, 'key', format)
   const valueSchema = await schemaOf(call, 'value', format)
+  const encode = async (schema: UsedSchema | null, value: JsonValue) => {
+    if (slices.isOver) await slices.next()
+    if (value === null || schema === null) return await encodePlain(slices, format, value)
+    return encodeWith(schema, value)
+  }
   // All or none: a value that does not fit is found before anything is sent.
-  const records = objectsIn(call.body, 'records').map(record => {
+  const records: ProducerRecord[] = []
+  for (const record of objectsIn(call.body, 'records')) {
     const partition = fixedPartition ?? partitionIn(record)
-    return {
+    records.push({
       topic,
-      key: encode(format, keySchema, record.get('key') ?? null),
-      value: encode(format, valueSchema, record.get('value') ?? null),
+      key: await encode(keySchema, record.get('key') ?? null),
+      value: await encode(valueSchema, record.get('value') ?? null),
       ...(partition === undefined ? {} : { partition }),
+    })
+  }
+  const results: Promise<RecordMetadata | Error>[] = []
+  for (const record of records) {
+    if (slices.isOver) await slices.next()
+    results.push(user.producer.send(record).catch((error: Error) => error))
+  }
+  const offsets = (await Promise.all(results)).map(result => {
+    if (!(result instanceof Error)) {
+      return { partition: result.partition, offset: result.offset, error_code: null, error: null }
     }
+    const known = restErrorOf(result)
+    if (known === null) throw result
+    const code = isPassing(result) ? PASSING_ERROR : FINAL_ERROR
+    return { partition: null, offset: null, error_code: code, error: known.message }
   })
-  const offsets = await Promise.all(
-    records.map(async record => {
-      try {
-        const { partition, offset } = await user.producer.send(record)
-        return { partition, offset, error_code: null, error: null }
-      } catch (error) {
-        const known = restErrorOf(error)
-        if (known === null) throw error
-        const code = isPassing(error) ? PASSING_ERROR : FINAL_ERROR
-        return { partition: null, offset: null, error_code: code, error: known.message }
-      }
-    }),
-  )
   return { offsets, key_schema_id: keySchema?.id ?? null, value_schema_id: valueSchema?.id ?? null }
 }
 

@@ -4,7 +4,7 @@
 // further, and neither is it when the client does not read its reports.
 
 import type { RecordMetadata } from '@weir/client'
-import { textOfBody } from '@weir/core'
+import { MEMORY_PER_BODY_BYTE, textOfBody } from '@weir/core'
 import {
   formatTimestamp,
   isArray,
@@ -12,18 +12,18 @@ import {
   JsonNumber,
   type JsonObject,
   type JsonValue,
-  parseJson,
   parseTimestamp,
 } from '@weir/schemas'
 import { JsonSplitter } from '../../http/json-splitter.ts'
 import { type RestCall, textIn } from '../endpoint.ts'
+import { MAX_PRODUCE_BYTES, PRODUCE_LIMITS } from '../limits.ts'
 import { binaryOf, type EncodedPart, encodePart } from '../record-parts.ts'
 import { badRequest, restErrorOf } from '../rest-error.ts'
 
 const MAX_PENDING = 2_000
 const MAX_PENDING_BYTES = 16 * 1024 * 1024
-/** Base64 makes a third more of the largest batch that most topics take. */
-const MAX_RECORD_BYTES = 8 * 1024 * 1024
+/** @limit REST Proxy | Headers of a v3 record | headers | The record is refused with 400. */
+export const MAX_HEADERS = 10_000
 
 interface Pending {
   report: string | null
@@ -36,6 +36,8 @@ export class RecordReports {
   /** Reports in the order of the records; the first ones may be waited for. */
   readonly #pending: Pending[] = []
   #pendingBytes = 0
+  /** The records that the broker has not responded to. */
+  #sending = 0
   #hasEnded = false
   #failure: unknown = null
   #tellNews: () => void = () => undefined
@@ -70,14 +72,23 @@ export class RecordReports {
   }
 
   async #readAll(): Promise<void> {
-    const splitter = new JsonSplitter(MAX_RECORD_BYTES)
+    const splitter = new JsonSplitter(MAX_PRODUCE_BYTES)
+    const { memory } = this.#call.request
     try {
       for await (const chunk of this.#call.request.chunks()) {
-        for (const object of splitter.push(chunk)) {
+        // Each record gives its bytes back when it is done, and the bytes between records go back at once.
+        await memory.take(chunk.length * MEMORY_PER_BODY_BYTE)
+        const before = splitter.keptBytes + chunk.length
+        const objects = splitter.push(chunk)
+        const used = objects.reduce((sum, { length }) => sum + length, splitter.keptBytes)
+        memory.give((before - used) * MEMORY_PER_BODY_BYTE)
+        for (const object of objects) {
           await this.#room()
           if (this.#hasEnded) return
           await this.#begin(object)
         }
+        await this.#room()
+        if (this.#hasEnded) return
       }
       if (!splitter.isBetweenObjects) throw badRequest('the request ends within a record')
     } catch (error) {
@@ -91,7 +102,9 @@ export class RecordReports {
   async #room(): Promise<void> {
     while (
       !this.#hasEnded &&
-      (this.#pending.length >= MAX_PENDING || this.#pendingBytes >= MAX_PENDING_BYTES)
+      (this.#pending.length >= MAX_PENDING ||
+        (this.#sending > 0 && this.#call.request.memory.isInTheWay) ||
+        this.#pendingBytes >= MAX_PENDING_BYTES)
     ) {
       await new Promise<void>(resolve => {
         this.#tellRoom = resolve
@@ -103,12 +116,25 @@ export class RecordReports {
     const pending: Pending = { report: null, bytes: object.length }
     this.#pending.push(pending)
     this.#pendingBytes += pending.bytes
+    this.#sending++
+    const {
+      slices,
+      request: { memory },
+    } = this.#call
     const finish = (report: string) => {
+      memory.give(pending.bytes * MEMORY_PER_BODY_BYTE)
+      if (--this.#sending === 0) this.#tellRoom()
       pending.report = report
       if (this.#pending[0] === pending) this.#tellNews()
     }
     try {
-      await this.produce(parseJson(textOfBody(object)), finish)
+      const parsedBytes = await slices.measure(object, PRODUCE_LIMITS.json)
+      await memory.take(parsedBytes)
+      try {
+        await this.produce(await slices.parse(textOfBody(object)), finish)
+      } finally {
+        memory.give(parsedBytes)
+      }
     } catch (error) {
       finish(reportOfFailure(error))
     }
@@ -129,8 +155,9 @@ export class RecordReports {
   /** Resolves when the record has its place among others. Throws what `reportOfFailure` takes. */
   async produce(record: JsonValue, finish: (report: string) => void): Promise<void> {
     if (!isObject(record)) throw badRequest('a record is not an object')
-    const { user, services } = this.#call
-    const place = { user, topic: this.#topic }
+    const { user, services, slices } = this.#call
+    if (slices.isOver) await slices.next()
+    const place = { user, slices, topic: this.#topic }
     const encodedKey = encodePart(services.schemas, { ...place, part: 'key' }, record.get('key'))
     const key = encodedKey instanceof Promise ? await encodedKey : encodedKey
     const encoded = encodePart(services.schemas, { ...place, part: 'value' }, record.get('value'))
@@ -212,6 +239,8 @@ function timestampOf(record: JsonObject): number | undefined {
 function headersOf(headers: JsonValue | undefined): { key: string; value: Buffer | null }[] {
   if (headers === undefined || headers === null) return []
   if (!isArray(headers)) throw badRequest("'headers' is not a list")
+  if (headers.length > MAX_HEADERS)
+    throw badRequest(`a record has more than ${MAX_HEADERS} headers`)
   return headers.map(each => {
     const name = isObject(each) ? textIn(each, 'name') : undefined
     const value = isObject(each) ? (each.get('value') ?? null) : null
