@@ -45,8 +45,8 @@ export interface FetchedRecords {
   readonly records: ConsumerRecord[]
   /** The next offset to fetch; the requested one if there were no records. */
   readonly nextOffset: number
-  /** An estimate of the memory of the records; 0 without limits. */
-  readonly memoryBytes: number
+  /** An estimate of the memory of the records; left out without limits. */
+  readonly memoryBytes?: number
 }
 
 export interface DecodeLimits {
@@ -70,7 +70,7 @@ export function decodeFetched(
   const result: ConsumerRecord[] = []
   let nextOffset = fetchOffset
   let memoryBytes = 0
-  if (data === null) return { records: result, nextOffset, memoryBytes }
+  if (data === null) return { records: result, nextOffset }
   const aborted = new AbortedFilter(fetched.abortedTransactions ?? [])
   for (const at of batchPositions(data)) {
     if (!verifyBatchCrc(data, at)) {
@@ -117,7 +117,7 @@ export function decodeFetched(
       throw new KafkaError('MESSAGE_TOO_LARGE', message)
     }
   }
-  return { records: result, nextOffset, memoryBytes }
+  return { records: result, nextOffset, ...(limits === null ? {} : { memoryBytes }) }
 }
 
 /** Tracks the aborted transactions of one response from batch to batch. */

@@ -339,7 +339,7 @@ export class Fetcher {
     position.highWatermark = answer.highWatermark
     position.offset = fetched.nextOffset
     for (const record of fetched.records) position.buffered.push(record)
-    if (fetched.memoryBytes === 0) return 0
+    if (!fetched.memoryBytes) return 0
     // The partitions that a limit has left out come first in the next fetch.
     this.#positions.delete(key)
     this.#positions.set(key, position)

@@ -141,7 +141,7 @@ function record2() {
 
 t.test('bytes of strangers cannot make much work', async t => {
   const nulls = parseSchema('AVRO', '{"type":"array","items":"null"}').codec()
-  t.throws(() => nulls.decode(Buffer.from('feffffff0f', 'hex')), { message: /without data/ })
+  t.throws(() => nulls.decode(Buffer.from('feffffff0f', 'hex')), { message: /100000 values/ })
   const text = parseSchema('AVRO', '"string"').codec()
   t.throws(() => text.decode(Buffer.from('feffffff0f', 'hex')), { message: /only 0 are left/ })
   const loop = parseSchema('JSON', '{"$ref": "#"}').codec()
