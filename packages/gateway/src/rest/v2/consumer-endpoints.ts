@@ -114,17 +114,23 @@ async function readRecords(call: RestCall): Promise<WholeResponse> {
       ['partition', new JsonNumber(String(partition))],
       ['offset', new JsonNumber(String(offset))],
     ]
-    return Buffer.concat(await call.slices.print(new Map(members), MAX_RECORD_JSON_BYTES))
+    return await call.slices.print(new Map(members), MAX_RECORD_JSON_BYTES)
   })
   return new WholeResponse({
     status: 200,
     contentType: mediaTypeOf(format),
-    body: Buffer.concat([
-      Buffer.from('['),
-      ...lines.flatMap(line => [COMMA, line]).slice(1),
-      Buffer.from(']'),
-    ]),
+    body: listBody(lines),
   })
+}
+
+/** A JSON list of the records. A large one is sent in its pieces, which saves a copy. */
+function listBody(records: readonly Buffer[][]): Buffer | AsyncIterable<Buffer> {
+  const inner = records.flatMap(record => [COMMA, ...record]).slice(1)
+  const pieces = [Buffer.from('['), ...inner, Buffer.from(']')]
+  if (records.every(record => record.length === 1)) return Buffer.concat(pieces)
+  return (async function* () {
+    yield* pieces
+  })()
 }
 
 async function commit(call: RestCall): Promise<WholeResponse> {

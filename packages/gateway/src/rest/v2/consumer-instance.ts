@@ -220,8 +220,8 @@ export class ConsumerInstance {
    */
   async poll(
     { timeoutMs, maxBytes, signal, memory }: PollLimits,
-    show: (record: ConsumerRecord) => Promise<Buffer>,
-  ): Promise<readonly Buffer[]> {
+    show: (record: ConsumerRecord) => Promise<Buffer[]>,
+  ): Promise<readonly Buffer[][]> {
     return await this.#alone(async () => {
       if (signal.aborted) return []
       if (this.#source.kind === 'none') {
@@ -255,11 +255,11 @@ export class ConsumerInstance {
 
   async #show(
     maxBytes: number,
-    show: (record: ConsumerRecord) => Promise<Buffer>,
-  ): Promise<Buffer[]> {
+    show: (record: ConsumerRecord) => Promise<Buffer[]>,
+  ): Promise<Buffer[][]> {
     let bytes = 0
     let shownBytes = 0
-    const shown: Buffer[] = []
+    const shown: Buffer[][] = []
     for (const record of this.#left) {
       bytes += sizeOf(record)
       // One record is always returned, however large it is. Data with a schema can grow a lot as JSON.
@@ -267,7 +267,7 @@ export class ConsumerInstance {
       try {
         const line = await show(record)
         shown.push(line)
-        shownBytes += line.length
+        for (const piece of line) shownBytes += piece.length
       } catch (error) {
         // The next call says what is wrong with it.
         if (shown.length > 0) break

@@ -5,6 +5,7 @@ import {
   describeGroup,
   groupLag,
   listGroups,
+  type PartitionLag,
   type TopicPartition,
 } from '@weir/client'
 import type { EndpointTable, RestCall } from '../endpoint.ts'
@@ -101,19 +102,23 @@ interface Lag {
   readonly client_id: string
 }
 
-/**
- * The lag in each wanted partition for which the group has committed an offset. Throws RestError 503 if one of them
- * is unknown: Confluent's format has only numbers, and any number would be wrong.
- */
 async function lagsOf(
   call: RestCall,
   isWanted: (partition: TopicPartition) => boolean = () => true,
 ): Promise<Lag[]> {
+  return knownLags((await groupLag(call.user.cluster, await groupOf(call))).filter(isWanted))
+}
+
+/**
+ * The lag in each partition with a committed offset. Throws RestError 503 if one of them is unknown: Confluent's
+ * format has only numbers, and any number would be wrong.
+ */
+export function knownLags(partitions: readonly PartitionLag[]): Lag[] {
   const lags: Lag[] = []
   const gaps: string[] = []
-  for (const each of await groupLag(call.user.cluster, await groupOf(call))) {
+  for (const each of partitions) {
     const { topic, partition, committed, endOffset, lag, gap, member } = each
-    if (committed === null || !isWanted(each)) continue
+    if (committed === null) continue
     if (endOffset === null || lag === null) {
       gaps.push(`${topic}-${partition} (${gap})`)
       continue
