@@ -12,6 +12,7 @@ export async function run({ url }) {
     const body = JSON.stringify({ schema: JSON.stringify(schema) })
     expect(await ask(`${url}/subjects/s${index}/versions`, { body }), 200)
   }
-  expect(await ask(`${url}/schemas`), 422, /offset and limit/)
-  expect(await ask(`${url}/schemas?offset=100&limit=5`), 200)
+  const list = await ask(`${url}/schemas`)
+  expect(list, 200)
+  if (JSON.parse(list.text).length !== 201) throw new Error('the list is not complete')
 }

@@ -24,6 +24,30 @@ export class PlainText {
   }
 }
 
+/** A JSON list whose items are made one by one while it is sent. */
+export class LongList {
+  readonly #items: Iterable<unknown>
+
+  constructor(items: Iterable<unknown>) {
+    this.#items = items
+  }
+
+  async *pieces(): AsyncGenerator<string> {
+    let piece = '['
+    let separator = ''
+    for (const item of this.#items) {
+      piece += separator + JSON.stringify(item)
+      separator = ','
+      if (piece.length < PIECE_CHARS) continue
+      yield piece
+      piece = ''
+    }
+    yield `${piece}]`
+  }
+}
+
+const PIECE_CHARS = 64 * 1024
+
 /** Sent with status 204. */
 export const NOTHING: unique symbol = Symbol('nothing')
 

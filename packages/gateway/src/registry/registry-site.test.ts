@@ -44,7 +44,9 @@ function openRegistry() {
       headers: new Map(),
       readBody: async () => Buffer.from(JSON.stringify(body)),
     } as unknown as HttpRequest)
-    const text = String(response.body)
+    let text = ''
+    const pieces = typeof response.body === 'string' ? [response.body] : response.body
+    for await (const piece of pieces) text += piece
     return { status: response.status, body: text === '' ? null : JSON.parse(text) }
   }
 }

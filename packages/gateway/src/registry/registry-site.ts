@@ -18,6 +18,7 @@ import {
   ApiCall,
   type CallRights,
   type Endpoint,
+  LongList,
   NOTHING,
   PlainText,
   type RegistryServices,
@@ -98,6 +99,7 @@ export class RegistrySite implements HttpSite {
       const result = await this.#call(request)
       if (result === NOTHING) return { status: 204, contentType, body: '' }
       if (result instanceof PlainText) return { status: 200, contentType, body: result.text }
+      if (result instanceof LongList) return { status: 200, contentType, body: result.pieces() }
       return json(200, result)
     } catch (error) {
       if (error instanceof LoginError) {
@@ -149,7 +151,9 @@ export class RegistrySite implements HttpSite {
     const call = new ApiCall(match.parameters, request, place)
     const needed = neededRight(method, path, hasSubject ? call.subject : '')
     if (needed !== null) rights.check(needed.operation, needed.subject)
-    return await match.handler(this.#services, call)
+    const examiner: RegistryServices['examiner'] = examination =>
+      this.#services.examiner(examination, () => request.signal.aborted)
+    return await match.handler({ ...this.#services, examiner }, call)
   }
 
   /** The subject that a name stands for. An alias that was made on another node may be known a second later. */

@@ -1,16 +1,13 @@
 // /schemas: schemas by id and GUID, and lists of them.
 
 import { SCHEMA_TYPES } from '@weir/schemas'
-import { type ApiCall, type Endpoint, PlainText } from './api-call.ts'
+import { type ApiCall, type Endpoint, LongList, PlainText } from './api-call.ts'
 import { refusal } from './registry-error.ts'
 import type { RegistryState } from './registry-state.ts'
 import type { StoredSchema } from './registry-types.ts'
 import { contentResponse, schemaText, versionResponse } from './schema-response.ts'
 import type { SchemaTopic } from './schema-topic.ts'
 import { contextOf } from './subject-name.ts'
-
-/** @limit Schema registry | Response of `GET /schemas` | characters | The request is refused with status 422; `offset` and `limit` ask for a part of the list. */
-export const MAX_LIST_CHARS = 32 * 1024 * 1024
 
 /** All versions with the id of the path, at least one. Throws RegistryError. */
 function schemasOf(state: RegistryState, call: ApiCall): StoredSchema[] {
@@ -104,14 +101,11 @@ const listSchemas: Endpoint = async ({ topic }, call) => {
       rule => rule.type === ruleType,
     )
   const wanted = ruleType === undefined ? schemas : schemas.filter(hasRule)
-  let chars = 0
-  return call.page(wanted).map(schema => {
-    const response = versionResponse(state, schema)
-    chars += JSON.stringify(response).length
-    if (chars <= MAX_LIST_CHARS) return response
-    const message = `the list has more than ${MAX_LIST_CHARS} characters: ask for parts of it with offset and limit`
-    throw refusal('schema too large', message)
-  })
+  return new LongList(responsesOf(state, call.page(wanted)))
+}
+
+function* responsesOf(state: RegistryState, schemas: readonly StoredSchema[]): Generator<unknown> {
+  for (const schema of schemas) yield versionResponse(state, schema)
 }
 
 export const SCHEMA_ENDPOINTS: Readonly<Record<string, Endpoint>> = {
