@@ -1,4 +1,5 @@
-// Makes docs/config.md from the tables of settings, docs/metrics.md from the table of metrics, and
+// Makes docs/config.md from the tables of settings, docs/metrics.md from the table of metrics,
+// docs/limits.md from the tagged constants (limits-page.mjs), and
 // docs/apis.md from the table of APIs and the comments at the top of their handlers; renews the measured
 // figures in docs/performance.md and the README. With --check it only says whether the files are up to date,
 // whether every setting that the tables call supported is read somewhere, and whether the handlers
@@ -6,6 +7,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pagesWithFigures } from './bench-tables.mjs'
+import { limitsPage } from './limits-page.mjs'
 import { prepare, ROOT } from './prepare.mjs'
 
 if (!process.argv.includes('--no-build')) await prepare()
@@ -223,6 +225,10 @@ const pages = {
   'docs/config.md': configPage,
   'docs/apis.md': apisPage(),
   'docs/metrics.md': metricsPage(),
+  'docs/limits.md': await limitsPage(
+    [...Object.values(BROKER_AREAS).flat(), ...allTopicRows(), ...allGroupRows()],
+    problems,
+  ),
   ...pagesWithFigures(),
 }
 for (const key of unreadSettings()) {

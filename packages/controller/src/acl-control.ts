@@ -5,7 +5,10 @@ import type { MetadataImage } from './image.ts'
 import type { MetadataRecord } from './records.ts'
 import { type ApiError, type Decision, failure, NO_ERROR } from './requests.ts'
 
-/** Kafka's limit per request. */
+/**
+ * Kafka's limit per request.
+ * @limit Kafka protocol | ACLs that one request creates or deletes | ACLs | The request fails with INVALID_REQUEST.
+ */
 const MAX_CHANGES = 10_000
 
 export interface AclDeletion extends ApiError {

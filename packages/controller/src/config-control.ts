@@ -21,6 +21,7 @@ import { topicNameProblem } from './topic-names.ts'
 /**
  * Appending could create a longer value, which could never be described: strings on the wire end
  * there.
+ * @limit Kafka protocol | Value of a setting | bytes | The change fails with INVALID_CONFIG.
  */
 const MAX_VALUE_BYTES = 32_767
 

@@ -1,6 +1,7 @@
 // Validates topic names, with Kafka's messages. Names become parts of file paths, so no other
 // character may get through.
 
+/** @limit Topics | Name of a topic | characters | The request fails with INVALID_TOPIC_EXCEPTION. */
 const MAX_TOPIC_NAME_LENGTH = 249
 
 /** Kafka's own topic of cluster metadata, which nobody may create. */

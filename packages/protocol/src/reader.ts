@@ -16,7 +16,10 @@ export class DecodeError extends Error {
   }
 }
 
-/** Kafka's limit, even if the length prefix allows more. */
+/**
+ * Kafka's limit, even if the length prefix allows more.
+ * @limit Kafka protocol | A string, such as a client id, group id or transactional id | bytes | The connection is closed.
+ */
 const MAX_STRING_BYTES = 32_767
 /** An invalid byte is decoded as U+FFFD, which takes three bytes when it is sent on. */
 const REPLACEMENT_BYTES = 3

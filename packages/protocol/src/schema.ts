@@ -255,6 +255,7 @@ export interface Message<F extends Fields = Fields> {
 export const MAX_ELEMENTS = 2_000_000
 /**
  * The limit for requests, which anybody may send: a decoded request takes less than about 50 MB.
+ * @limit Kafka protocol | Elements of all arrays in one request | elements | The connection is closed, and the log names the limit.
  */
 const MAX_REQUEST_ELEMENTS = 250_000
 

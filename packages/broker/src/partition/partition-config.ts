@@ -11,7 +11,10 @@ const INLINE_BATCH_BYTES = 4 * 1024 * 1024
 const INLINE_INPUT_BYTES = 256 * 1024
 /** Batches whose decompressed size is larger are validated in a worker thread. */
 const INLINE_OUTPUT_BYTES = 4 * 1024 * 1024
-/** The maximum decompressed size of one batch; eight times the stored limit if that is more. */
+/**
+ * The maximum decompressed size of one batch; eight times the stored limit if that is more.
+ * @limit Topics | Decompressed size of a produced batch, or eight times `max.message.bytes` if that is more | bytes | The batch is refused.
+ */
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024
 
 export interface PartitionConfig {

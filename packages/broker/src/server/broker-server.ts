@@ -68,7 +68,10 @@ const MAX_ACCEPT_PAUSE_MS = 1_000
  * frame or unread responses.
  */
 const STALLED_MS = 10_000
-/** Above this many unsent bytes on all connections, peers that do not read are cut off. */
+/**
+ * Above this many unsent bytes on all connections, peers that do not read are cut off.
+ * @limit Kafka protocol | Unsent responses of all connections | bytes | Connections whose clients do not read are closed.
+ */
 const UNSENT_LIMIT_BYTES = 256 * 1024 * 1024
 
 export interface InsideOptions {

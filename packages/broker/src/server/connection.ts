@@ -19,9 +19,15 @@ import type { AnswerSink, PendingRequest } from './pending-request.ts'
 import { chargeRequest, runMeasured } from './request-charge.ts'
 import { ANONYMOUS, type ListenerInfo, type Principal } from './request-context.ts'
 
-/** The maximum number of overlapping requests per connection. */
+/**
+ * The maximum number of overlapping requests per connection.
+ * @limit Kafka protocol | Requests in progress on one connection | requests | Further requests wait.
+ */
 const MAX_IN_FLIGHT = 64
-/** The maximum size of overlapping requests per connection; a single one may be larger. */
+/**
+ * The maximum size of overlapping requests per connection; a single one may be larger.
+ * @limit Kafka protocol | Size of the requests in progress on one connection, unless there is only one | bytes | Further requests wait.
+ */
 const MAX_IN_FLIGHT_BYTES = 8 * 1024 * 1024
 /** How long the peer may take to close its side after this one is closed. */
 const LINGER_MS = 1_000

@@ -19,7 +19,10 @@ import { joined, joinFailed } from './responses.ts'
 
 const MEMBER_ID_REQUIRED_VERSION = 4
 const SKIP_ASSIGNMENT_VERSION = 9
-/** The maximum of assigned ids per group that have not joined yet. Further members have to wait. */
+/**
+ * The maximum of assigned ids per group that have not joined yet. Further members have to wait.
+ * @limit Groups | Members of a classic group that have a member id and have not joined yet | members | JoinGroup fails with GROUP_MAX_SIZE_REACHED.
+ */
 const MAX_PENDING_MEMBERS = 10_000
 
 /** One JoinGroup request, with everything that the functions below need. */

@@ -10,9 +10,15 @@ type Re2 = typeof import('re2js')
 /** It has 260 KB of Unicode tables, so it is loaded with the first pattern. */
 let library: Re2 | undefined
 
-/** The maximum length of a pattern with its counted repetitions written out. */
+/**
+ * The maximum length of a pattern with its counted repetitions written out.
+ * @limit Groups | Subscription pattern, with its counted repetitions written out | characters | The heartbeat fails with INVALID_REGULAR_EXPRESSION.
+ */
 const MAX_EXPANDED_CHARACTERS = 2500
-/** The maximum number of instructions. A program of 1,800 blocked the event loop for 150 ms. */
+/**
+ * The maximum number of instructions. A program of 1,800 blocked the event loop for 150 ms.
+ * @limit Groups | Compiled subscription pattern | instructions | The heartbeat fails with INVALID_REGULAR_EXPRESSION.
+ */
 const MAX_PROGRAM_SIZE = 1000
 const TOO_COSTLY = 'it would take too long to match'
 /** The length that a class of Unicode characters counts, since it stands for many ranges. */

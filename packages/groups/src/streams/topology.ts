@@ -7,7 +7,10 @@ export type Topology = NonNullable<StreamsGroupHeartbeatRequest['topology']>
 export type Subtopology = Topology['subtopologies'][number]
 export type InternalTopic = Subtopology['stateChangelogTopics'][number]
 
-/** More subtopologies than any application has; planning their topics takes quadratic time. */
+/**
+ * More subtopologies than any application has; planning their topics takes quadratic time.
+ * @limit Groups | Topology of a streams group | subtopologies | The heartbeat fails with a message that names the limit.
+ */
 const MAX_SUBTOPOLOGIES = 1000
 
 /** What is wrong with a topology by itself, without looking at topics; null if nothing is. */

@@ -8,7 +8,10 @@ import { FetchSession } from './fetch-session.ts'
 
 /** A session that was unused for this long may be replaced by a new one. */
 const EVICTION_MS = 120_000
-/** The maximum number of partitions in all sessions; each takes about 300 bytes. */
+/**
+ * The maximum number of partitions in all sessions; each takes about 300 bytes.
+ * @limit Kafka protocol | Partitions in all fetch sessions | partitions | Further clients fetch without a session.
+ */
 const MAX_ENTRIES = 200_000
 /** The session id for no session, and the epochs that request none or a new one. */
 export const NO_SESSION_ID = 0

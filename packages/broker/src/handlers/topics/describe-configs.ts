@@ -40,7 +40,10 @@ type Described =
 
 const BROKER_LOGGER = 8
 const STRING_TYPE = 2
-/** The settings in one response: those of 15,000 topics. A request may name 250,000 groups with 17 each. */
+/**
+ * The settings in one response: those of 15,000 topics. A request may name 250,000 groups with 17 each.
+ * @limit Kafka protocol | Settings in one DescribeConfigs response | settings | The remaining resources get an error.
+ */
 const MAX_CONFIGS = 500_000
 const CLIENT_METRICS_SOURCE = 7
 const BROKER_LOGGER_SOURCE = 6
