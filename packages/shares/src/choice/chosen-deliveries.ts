@@ -47,6 +47,8 @@ export class ChosenDeliveries implements RangeObserver {
   readonly #deliveryRules: DeliveryRules
   readonly #queue: RecordQueue
   readonly #walker = new RecordWalker()
+  /** The traits of records that were held when this choice replaced an outdated one. */
+  readonly #inherited = new Map<number, RecordTraits>()
   #scannedOffset: number
   /**
    * Set when waiting records were purged or deleted. The queue would find that when their turn comes, which may be
@@ -60,6 +62,14 @@ export class ChosenDeliveries implements RangeObserver {
     this.#deliveryRules = deliveryRules
     this.#queue = new RecordQueue(rules)
     this.#scannedOffset = ranges.startOffset
+  }
+
+  /** Keeps the keys and tenants of held records, which the log may no longer have. */
+  inherit(outdated: ChosenDeliveries): void {
+    for (const [offset, traits] of outdated.#inherited) {
+      if (offset >= outdated.scannedOffset) this.#inherited.set(offset, traits)
+    }
+    for (const [offset, traits] of outdated.#queue.held()) this.#inherited.set(offset, traits)
   }
 
   /** The records below are known. */
@@ -113,7 +123,7 @@ export class ChosenDeliveries implements RangeObserver {
       const isResting = range.state === WAITING
       if (!isResting && range.state !== ACQUIRED && range.state !== SETTLING) continue
       for (let offset = range.firstOffset; offset < range.endOffset; offset++) {
-        this.#queue.addUnderWay(offset, NO_TRAITS, !isResting)
+        this.#queue.addUnderWay(offset, this.#inherited.get(offset) ?? NO_TRAITS, !isResting)
       }
     }
   }

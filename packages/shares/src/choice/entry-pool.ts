@@ -122,6 +122,14 @@ export class EntryPool {
     return (this.#chunkOf(entry).marks[entry & IN_CHUNK] ?? 0) & PRIORITY_MASK
   }
 
+  traitsOf(entry: number): { key: number; tenant: number; priority: number } {
+    return {
+      key: this.keyOf(entry),
+      tenant: this.tenantOf(entry),
+      priority: this.priorityOf(entry),
+    }
+  }
+
   /** Whether a member holds the record. */
   isHeld(entry: number): boolean {
     return ((this.#chunkOf(entry).marks[entry & IN_CHUNK] ?? 0) & HELD_BIT) !== 0

@@ -273,6 +273,14 @@ export class RecordQueue {
     return counts.values()
   }
 
+  /** The offsets and traits of the records that members hold. */
+  *held(): Generator<[number, RecordTraits]> {
+    const pool = this.#pool
+    for (const [offset, entry] of this.#underWay) {
+      if (pool.isHeld(entry)) yield [offset, pool.traitsOf(entry)]
+    }
+  }
+
   /** The picked records in [firstOffset, endOffset). */
   underWay(firstOffset: number, endOffset: number): number[] {
     const offsets: number[] = []

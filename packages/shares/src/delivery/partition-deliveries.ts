@@ -120,7 +120,9 @@ export class PartitionDeliveries {
   chooseBy(rules: ChoiceRules | null): ChosenDeliveries | null {
     const isSame = rules === (this.#choice?.rules ?? null)
     if (isSame && this.#choice?.isOutdated !== true) return this.#choice
+    const outdated = isSame ? this.#choice : null
     this.#choice = rules && new ChosenDeliveries(this.#ranges, this.#rules, rules)
+    if (outdated !== null) this.#choice?.inherit(outdated)
     this.#ranges.observer = this.#choice
     return this.#choice
   }
