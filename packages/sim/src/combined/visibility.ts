@@ -179,15 +179,18 @@ function checkChoices(history: History, sharing: Sharing, records: Stored[]): st
     )
     if (waiting !== undefined)
       return `got ${describe(record)} before ${describe(waiting)} was settled`
-    const held = before.filter(
-      each =>
-        calmPeriod !== null &&
-        each.calmPeriod === calmPeriod &&
-        Math.min(each.answeredMs, each.lockedUntilMs) > atMs &&
-        byOffset.get(each.offset)?.sent.tenant === record.sent.tenant,
-    )
-    if (tenantLimit !== null && held.length >= tenantLimit) {
-      return `got ${describe(record)} while it held offset ${held[0]?.offset} of the same tenant`
+    // A held record counts even after its removal from the log.
+    const held = before
+      .filter(each => calmPeriod !== null && each.calmPeriod === calmPeriod)
+      .filter(each => Math.min(each.answeredMs, each.lockedUntilMs) > atMs)
+      .flatMap(each => byOffset.get(each.offset) ?? [])
+    const ofKey = held.find(each => each.sent.key === record.sent.key)
+    if (isOrderedByKey && ofKey !== undefined) {
+      return `got ${describe(record)} while it held ${describe(ofKey)}`
+    }
+    const ofTenant = held.filter(each => each.sent.tenant === record.sent.tenant)
+    if (tenantLimit !== null && ofTenant.length >= tenantLimit) {
+      return `got ${describe(record)} while it held offset ${ofTenant[0]?.offset} of the same tenant`
     }
   }
   return null
