@@ -88,6 +88,7 @@ export {
   type RecordBatchOptions,
 } from './record-batch-builder.ts'
 export {
+  type RecordError,
   type RecordValidationOptions,
   type ValidationOutcome,
   validateProducedRecords,

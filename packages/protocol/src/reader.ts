@@ -31,6 +31,7 @@ export class Reader {
   readonly #buffer: Buffer
   readonly #end: number
   #at: number
+  readonly #maxElements: number
   #elementsLeft: number
 
   /**
@@ -39,6 +40,7 @@ export class Reader {
    */
   constructor(buffer: Buffer, start = 0, end = buffer.length, maxElements = MAX_ELEMENTS) {
     this.#buffer = buffer
+    this.#maxElements = maxElements
     this.#elementsLeft = maxElements
     this.#at = start
     this.#end = end
@@ -277,7 +279,9 @@ export class Reader {
     if (count * minBytes > this.#end - this.#at) throw this.#tooShort(count * minBytes)
     this.#elementsLeft -= count
     if (this.#elementsLeft < 0) {
-      throw new DecodeError(`too many array elements in one message, ${count} before ${this.#at}`)
+      throw new DecodeError(
+        `too many array elements in one message, ${count} before ${this.#at}; the limit is ${this.#maxElements}`,
+      )
     }
     return count
   }

@@ -275,3 +275,13 @@ t.test(
     t.end()
   },
 )
+
+t.test('a record with more headers than the limit is refused', async t => {
+  const withHeaders = (count: number) => {
+    const headers = new Array(count).fill({ key: '', value: null })
+    const batch = buildRecordBatch([{ timestamp: NOW_MS, key: null, value: null, headers }])
+    return validateProducedRecords(batch, options)
+  }
+  t.equal(withHeaders(32_768).kind, 'valid')
+  t.match(withHeaders(32_769), { error: 'INVALID_RECORD', message: /the limit is 32768/ })
+})

@@ -95,6 +95,12 @@ export type ValidationOutcome =
 
 /** The maximum number of records that a response lists. */
 const MAX_RECORD_ERRORS = 1000
+/**
+ * Schedules, dead letters and the console turn the headers of a record into objects, and a compressed batch has
+ * room for millions.
+ * @limit Topics | Headers of a produced record | headers | The batch is refused with INVALID_RECORD.
+ */
+const MAX_RECORD_HEADERS = 32_768
 const MIN_LENGTH_FIELD = 14
 const MAGIC_END = 17
 
@@ -323,9 +329,8 @@ function walkRecords({
       return invalid('INVALID_RECORD', `record ${index} has offset delta ${walker.offsetDelta}`)
     }
     const sizeInBytes = walker.position - recordStart
-    if (sizeInBytes > maxRecordBytes) {
-      const message = `record ${index} has ${sizeInBytes} bytes after decompression, the limit is ${maxRecordBytes}`
-      return invalid('INVALID_RECORD', message)
+    if (sizeInBytes > maxRecordBytes || walker.headerCount > MAX_RECORD_HEADERS) {
+      return recordTooLarge(index, sizeInBytes, maxRecordBytes)
     }
     recordStart = walker.position
     const timestamp = isFixed ? fixedTimestamp : baseTimestamp + walker.timestampDelta
@@ -349,6 +354,14 @@ function walkRecords({
   return hasBadTimestamp
     ? invalid('INVALID_TIMESTAMP', BAD_TIMESTAMPS, recordErrors)
     : invalid('INVALID_RECORD', 'a compacted topic takes only records with a key', recordErrors)
+}
+
+function recordTooLarge(index: number, sizeInBytes: number, maxBytes: number): ValidationOutcome {
+  const excess =
+    sizeInBytes > maxBytes
+      ? `${sizeInBytes} bytes after decompression, the limit is ${maxBytes}`
+      : `${walker.headerCount} headers, the limit is ${MAX_RECORD_HEADERS}`
+  return invalid('INVALID_RECORD', `record ${index} has ${excess}`)
 }
 
 function isOutOfBounds(

@@ -98,6 +98,39 @@ export class RecordWalker {
     return result
   }
 
+  /**
+   * The value of the current record's first or last header with this key, without objects for the other headers.
+   * Headers whose value is null are skipped. Only valid after `next()` returned true.
+   */
+  headerValue(key: Buffer, which: 'first' | 'last'): Buffer | null {
+    const behind = this.#at
+    let valueAt = 0
+    let valueLength = -1
+    this.#at = this.headersAt
+    for (let index = 0; index < this.headerCount; index++) {
+      const keyLength = this.#varint()
+      const isMatch = keyLength === key.length && this.#startsWith(key)
+      this.#at += keyLength
+      const length = this.#varint()
+      if (length < 0) continue
+      if (isMatch) {
+        valueAt = this.#at
+        valueLength = length
+        if (which === 'first') break
+      }
+      this.#at += length
+    }
+    this.#at = behind
+    return valueLength < 0 ? null : this.#buffer.subarray(valueAt, valueAt + valueLength)
+  }
+
+  #startsWith(bytes: Buffer): boolean {
+    for (let index = 0; index < bytes.length; index++) {
+      if (this.#buffer[this.#at + index] !== bytes[index]) return false
+    }
+    return true
+  }
+
   #slice(length: number): Buffer | null {
     if (length < 0) return null
     this.#at += length

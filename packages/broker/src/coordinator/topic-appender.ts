@@ -5,7 +5,7 @@ import { type Env, errorMessage, ZERO_UUID } from '@weir/core'
 import { type ErrorName, errorName, KafkaError, produceApi } from '@weir/protocol'
 import type { Producer } from '../partition/append-queue.ts'
 import type { Partition } from '../partition/partition.ts'
-import { appendProduced, checkTimes } from '../partition/produced-batch.ts'
+import { appendProduced } from '../partition/produced-batch.ts'
 import type { SchemaChecks } from '../partition/schema-checks.ts'
 import type { ReplicaManager } from '../replication/replica-manager.ts'
 import type { BrokerCalls } from './broker-calls.ts'
@@ -63,8 +63,7 @@ export class TopicAppender {
     return new Promise(resolve => {
       const producer: Producer = {
         schemaChecks: this.#parts.schemaChecks,
-        onValidated: (_slot, _partition, outcome) => {
-          const checked = checkTimes(outcome, partition.config, this.#env.clock)
+        onValidated: (_slot, _partition, checked) => {
           if (checked.kind === 'valid') this.#appendValid(partition, checked.records, resolve)
           else if (checked.kind === 'invalid') resolve(refusal(checked.error, checked.message))
           else resolve(refusal('KAFKA_STORAGE_ERROR'))

@@ -16,6 +16,7 @@ import {
 import type { TurnBudget } from '../limits/turn-budget.ts'
 import type { Partition } from './partition.ts'
 import { checkSchemas, type SchemaChecks } from './schema-checks.ts'
+import { checkTimes } from './time-checks.ts'
 import { validationJob } from './validation-job.ts'
 
 export function isCompressed(records: Buffer): boolean {
@@ -92,6 +93,10 @@ export class AppendQueue {
       const { topic, config } = this.#partition
       if (config.schemaRules !== null) {
         outcome = await checkSchemas(producer.schemaChecks, topic, config.schemaRules, outcome)
+      }
+      if (config.scheduleTo !== null) {
+        const rules = { nowMs, isCompacted: config.log.cleanupCompact }
+        outcome = await checkTimes(this.#env.workers, outcome, rules)
       }
     } catch (error) {
       producer.onValidationFailed(slot, error as Error)

@@ -30,15 +30,15 @@ export function traitsOf(walker: RecordWalker, payload: Buffer, rules: ChoiceRul
   const { tenant: source, priorityHeader } = rules
   const needsKey = rules.isOrderedByKey || source.kind === 'key'
   const key = needsKey && keyLength >= 0 ? hashOf(payload, keyAt, keyAt + keyLength) : NOBODY
-  const needsHeaders = source.kind === 'header' || priorityHeader !== null
   let tenant = source.kind === 'key' ? key : NOBODY
   let priority = 0
-  if (needsHeaders && headerCount > 0) {
-    for (const { key: name, value } of walker.headers()) {
-      if (value === null) continue
-      if (source.kind === 'header' && name === source.name) tenant = hashOf(value)
-      if (name === priorityHeader) priority = priorityOf(value)
-    }
+  if (headerCount > 0 && source.kind === 'header') {
+    const value = walker.headerValue(Buffer.from(source.name), 'last')
+    if (value !== null) tenant = hashOf(value)
+  }
+  if (headerCount > 0 && priorityHeader !== null) {
+    const value = walker.headerValue(Buffer.from(priorityHeader), 'last')
+    if (value !== null) priority = priorityOf(value)
   }
   return { key: rules.isOrderedByKey ? key : NOBODY, tenant, priority }
 }

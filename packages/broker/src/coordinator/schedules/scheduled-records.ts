@@ -67,7 +67,7 @@ export function* addSpan(
     const cron = time.kind === 'cron' ? time.cron : null
     const dueMs = time.kind === 'once' ? time.dueMs : (cron?.nextAfter(timestamp) ?? timestamp)
     schedule.add({ offset, key, isCancellation, dueMs, cron })
-    work += time.kind === 'once' ? HEADERS_WORK : CRON_WORK
+    work += walker.headerCount + (time.kind === 'once' ? HEADERS_WORK : CRON_WORK)
   }
   yield work
 }

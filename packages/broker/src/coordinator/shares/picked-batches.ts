@@ -67,15 +67,15 @@ export function pickFromBatch(
   return { batch, found, expired }
 }
 
+const TTL_KEY = Buffer.from(TTL_HEADER)
+
 function isExpired(
   { chunk, position }: BatchSpan,
   walker: RecordWalker,
   { ttlMs, nowMs }: TimeToLive,
 ): boolean {
   if (ttlMs === Number.POSITIVE_INFINITY) return false
-  const own =
-    walker.headerCount === 0 ? null : walker.headers().find(each => each.key === TTL_HEADER)
-  const text = own?.value?.toString('latin1') ?? ''
+  const text = walker.headerValue(TTL_KEY, 'first')?.toString('latin1') ?? ''
   const recordTtlMs = /^\d{1,15}$/.test(text) ? Number(text) : ttlMs
   const timestamp = isLogAppendTime(batchAttributes(chunk, position))
     ? batchMaxTimestamp(chunk, position)

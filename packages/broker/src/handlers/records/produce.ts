@@ -29,7 +29,7 @@ import { type Joined, joinTransaction } from '../../coordinator/transactions/joi
 import { isCompressed, type Producer, validationCost } from '../../partition/append-queue.ts'
 import type { Partition } from '../../partition/partition.ts'
 import type { AckWaiter } from '../../partition/pending-acks.ts'
-import { appendProduced, checkTimes } from '../../partition/produced-batch.ts'
+import { appendProduced } from '../../partition/produced-batch.ts'
 import type { SchemaChecks } from '../../partition/schema-checks.ts'
 import type { LargeFrame } from '../../server/frame-stream.ts'
 import { DEFERRED, type HandlerResult, type RequestContext } from '../../server/request-context.ts'
@@ -169,8 +169,7 @@ class ProduceOperation implements AckWaiter, Producer {
     this.#close()
   }
 
-  onValidated(slot: number, partition: Partition, validated: ValidationOutcome): void {
-    const outcome = checkTimes(validated, partition.config, this.#services.env.clock)
+  onValidated(slot: number, partition: Partition, outcome: ValidationOutcome): void {
     if (outcome.kind === 'valid') {
       this.#append(slot, partition, outcome.records)
     } else if (outcome.kind === 'invalid') {
@@ -257,9 +256,10 @@ class ProduceOperation implements AckWaiter, Producer {
   }
 
   #validate(slot: number, partition: Partition, { records, checksum }: SentRecords): void {
-    const { schemaRules, dedup } = partition.config
+    const { schemaRules, scheduleTo, dedup } = partition.config
     const isLoading = dedup !== null && partition.dedup?.isLoaded === false
-    const mustWait = partition.appendQueue.isBusy || schemaRules !== null || isLoading
+    const hasMoreChecks = schemaRules !== null || scheduleTo !== null
+    const mustWait = partition.appendQueue.isBusy || hasMoreChecks || isLoading
     if (!mustWait && this.#mayValidate(records)) {
       const nowMs = this.#services.env.clock.nowMs()
       const outcome = validateProducedRecords(records, partition.validation, nowMs, checksum)
