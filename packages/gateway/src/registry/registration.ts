@@ -20,8 +20,6 @@ import { checkSubject, contextOf, DEFAULT_CONTEXT, normalSubject } from './subje
 import { contextKey, schemaKey } from './topic-keys.ts'
 import { type Beside, findVersion, type Place, type Valid, type Wanted } from './version-search.ts'
 
-export { sourceOf }
-
 /** @limit Schema registry | Text of one schema | characters | The request is refused with status 422. */
 export const MAX_SCHEMA_CHARS = 1024 * 1024
 

@@ -14,7 +14,8 @@ import type { SubjectRights } from '../access/subject-rights.ts'
 import type { User } from '../access/users.ts'
 import { subjectMeant } from '../registry/effective-settings.ts'
 import type { Examiner } from '../registry/examiner.ts'
-import { register, sourceOf } from '../registry/registration.ts'
+import { sourceOf } from '../registry/references.ts'
+import { registerInTurn } from '../registry/registration-turns.ts'
 import type { RegistryState } from '../registry/registry-state.ts'
 import type { StoredSchema } from '../registry/registry-types.ts'
 import type { SchemaTopic } from '../registry/schema-topic.ts'
@@ -80,11 +81,8 @@ export class RecordSchemas {
       id: undefined,
       version: undefined,
     }
-    const registered = await this.#topic.change(async state => {
-      const place = { state, examiner: this.#examiner, subject }
-      const registration = await register(place, body, { normalize: false })
-      return { records: registration.records, response: registration.schema }
-    })
+    const services = { topic: this.#topic, examiner: this.#examiner }
+    const registered = await registerInTurn(services, subject, body, { normalize: false })
     return this.use(this.#topic.replayed, registered)
   }
 
