@@ -98,7 +98,7 @@ async function recordsIn(topic: string): Promise<ConsumerRecord[]> {
 const valuesIn = async (topic: string) => (await recordsIn(topic)).map(({ value }) => String(value))
 const numbers = (count: number) => Array.from({ length: count }, (_, index) => String(index))
 
-async function reject(name: string, count: number): Promise<void> {
+async function reject(name: string, count: number, deadCount = count): Promise<void> {
   const worker = new ShareConsumer({
     bootstrap: node.address,
     groupId: name,
@@ -108,8 +108,10 @@ async function reject(name: string, count: number): Promise<void> {
   for (let left = count; left > 0; left--) await (await worker.next())?.reject()
   await worker.close()
   await until(async () => {
-    const [row] = JSON.parse((await weir('queues', 'redrive', name, '--json')).out)
-    return row?.count === count
+    const rows: { count: number }[] = JSON.parse(
+      (await weir('queues', 'redrive', name, '--json')).out,
+    )
+    return rows.reduce((sum, row) => sum + row.count, 0) === deadCount
   })
 }
 
@@ -231,6 +233,79 @@ t.test("the producer's own x- headers come back", async t => {
     back?.headers.map(({ key }) => key),
     ['x-trace', 'weir-sent-back'],
   )
+})
+
+for (const [who, finish] of [
+  ['command', byCommand],
+  ['console', (name: string) => byConsole(`dlq.${name}`)],
+] as const) {
+  t.test(`expired records that the ${who} returns get a new time to live`, async t => {
+    const name = `ttl-${who}`
+    await createQueue(name, ['weir.ttl.ms=600000'])
+    const old = [recordOf('a'), recordOf('b', { 'weir-ttl-ms': '300000' })]
+    await append(
+      name,
+      old.map(record => ({ ...record, timestamp: Date.now() - 3_600_000 })),
+    )
+    await append(name, [recordOf('fresh')])
+    const options = { bootstrap: node.address, groupId: name, topics: [name], prefetch: 0 }
+    const worker = new ShareConsumer(options)
+    t.teardown(() => worker.close())
+    const take = async () => {
+      const record = await worker.next()
+      await record?.accept()
+      return String(record?.value)
+    }
+    t.equal(await take(), 'fresh')
+    await until(async () => (await valuesIn(`dlq.${name}`)).length === 2)
+    await finish(name)
+    t.same([await take(), await take()], ['a', 'b'])
+  })
+}
+
+t.test('a returned record that expires again is a dead-letter record again', async t => {
+  await createQueue('brief', ['weir.ttl.ms=600000'])
+  await appendLetters('brief', ['a'], { 'weir-ttl-ms': '0' })
+  const sentMs = Date.now()
+  t.match(await byCommand('brief'), { code: 0, out: /^Sent 1 of 1/ })
+  const [back] = await recordsIn('brief')
+  t.ok((back?.timestamp ?? 0) >= sentMs)
+  await until(() => Date.now() > (back?.timestamp ?? 0) + 1)
+  await append('brief', [recordOf('fresh')])
+  await reject('brief', 1, 2)
+  t.match(await weir('queues', 'list', 'brief', '--json'), { out: /"dead": ?2/ })
+})
+
+t.test('schema checks refuse single records, and pass ids in values and headers', async t => {
+  const checks = ['confluent.value.schema.validation=true']
+  await createQueue('typed', checks)
+  const register = await fetch(`${node.origin}/subjects/typed-value/versions`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ schema: '"string"' }),
+  })
+  const { id, guid } = (await register.json()) as { id: number; guid: string }
+  const inValue = `\0\0\0\0${String.fromCharCode(id)}\x02a`
+  const origin = { '__dlq.errors.topic': 'typed', '__dlq.errors.group': 'typed' }
+  const named = recordOf('\x02b', origin)
+  const value = Buffer.from(`01${guid.replaceAll('-', '')}`, 'hex')
+  const headers = [{ key: '__value_schema_id', value }, ...(named.headers ?? [])]
+  await appendLetters('typed', [inValue, 'no schema'])
+  await append('dlq.typed', [{ ...named, headers }])
+  t.match(await byCommand('typed'), { code: 1, out: /^Sent 2 of 3/, err: /schema/ })
+  t.match(await byConsole('dlq.typed'), { sent: 0 })
+  t.same(await valuesIn('typed'), [inValue, '\x02b'])
+  await weir('configs', 'set', 'topic/typed', 'confluent.value.schema.validation=false')
+  t.match(await byCommand('typed'), { code: 0, out: /^Sent 1 of 1/ })
+})
+
+t.test('a dead-letter topic with schema checks takes the notes', async t => {
+  await createQueue('noted')
+  await appendLetters('noted', ['a'])
+  const checks = ['key', 'value'].map(part => `confluent.${part}.schema.validation=true`)
+  t.match(await weir('configs', 'set', 'topic/dlq.noted', ...checks), { code: 0 })
+  t.match(await byCommand('noted'), { code: 0, out: /^Sent 1 of 1/ })
+  t.match(await byCommand('noted'), { code: 0, out: /^Sent 0 of 0/ })
 })
 
 t.test('--max-returns skips records that came back too often', async t => {

@@ -56,7 +56,12 @@ export async function startConsoleNode(assignments: readonly string[] = []): Pro
   const onFatal = (error: Error) => {
     throw error
   }
-  const node = await WeirNode.start(env, { settings, hostName: hostname(), onFatal })
+  const node = await WeirNode.start(env, {
+    settings,
+    hostName: hostname(),
+    onFatal,
+    schemaChecks: gateway.schemaChecks,
+  })
   answerConsoles(node, '1')
   endpoint.onStarted(node)
   gateway.onStarted(node)
