@@ -19,18 +19,29 @@ const MAX_WAIT_MS = 100
 /** After this time, the ages of partitions not read yet are unknown. */
 const READ_TIMEOUT_MS = 5_000
 
-/** The ages in milliseconds, in the order of `lags`: 0 without lag, null if unknown. */
-export async function lagAges(
-  cluster: Cluster,
-  lags: readonly PartitionLag[],
-): Promise<(number | null)[]> {
+export interface LagAge {
+  /** 0 if no record waits, null if unknown. */
+  readonly lagMs: number | null
+  /** Whether the lag consists of offsets without records, which transaction markers take. */
+  readonly isOnlyMarkers: boolean
+}
+
+interface Unread extends StartPosition {
+  readonly endOffset: number
+  /** Whether retention has deleted records that the group did not read. */
+  readonly hasLost: boolean
+}
+
+/** The ages in the order of `lags`. */
+export async function lagAges(cluster: Cluster, lags: readonly PartitionLag[]): Promise<LagAge[]> {
   const behind = lags.filter(({ lag }) => lag !== null && lag > 0)
   const timestamps = await timestampsAt(cluster, await startsOf(cluster, behind))
   const nowMs = cluster.env.clock.nowMs()
   return lags.map(({ topic, partition, lag }) => {
-    if (lag === 0) return 0
     const timestamp = timestamps.get(partitionKey({ topic, partition }))
-    return timestamp === undefined ? null : Math.max(0, nowMs - timestamp)
+    if (lag === 0 || timestamp === null) return { lagMs: 0, isOnlyMarkers: lag !== 0 }
+    const lagMs = timestamp === undefined ? null : Math.max(0, nowMs - timestamp)
+    return { lagMs, isOnlyMarkers: false }
   })
 }
 
@@ -38,23 +49,33 @@ export async function lagAges(
  * The offsets where the group continues. Records deleted by retention cannot be read, so it may be
  * the start of the log.
  */
-async function startsOf(cluster: Cluster, lags: readonly PartitionLag[]): Promise<StartPosition[]> {
+async function startsOf(cluster: Cluster, lags: readonly PartitionLag[]): Promise<Unread[]> {
   const first = await listOffsets(
     cluster,
     lags.map(({ topic, partition }) => ({ topic, partition, timestamp: OFFSET_EARLIEST })),
   )
-  return lags.flatMap(({ topic, partition, committed }, index) => {
+  return lags.flatMap(({ topic, partition, committed, endOffset }, index) => {
     const start = first[index]?.value?.offset
-    if (start === undefined || committed === null) return []
-    return [{ topic, partition, offset: Math.max(start, committed) }]
+    if (start === undefined || committed === null || endOffset === null) return []
+    if (start >= endOffset) return []
+    return [
+      {
+        topic,
+        partition,
+        offset: Math.max(start, committed),
+        endOffset,
+        hasLost: start > committed,
+      },
+    ]
   })
 }
 
+/** Null for a partition that has no record before its end. */
 async function timestampsAt(
   cluster: Cluster,
-  starts: readonly StartPosition[],
-): Promise<Map<string, number>> {
-  const found = new Map<string, number>()
+  starts: readonly Unread[],
+): Promise<Map<string, number | null>> {
+  const found = new Map<string, number | null>()
   if (starts.length === 0) return found
   const { clock } = cluster.env
   const endMs = clock.monotonicMs() + READ_TIMEOUT_MS
@@ -67,11 +88,20 @@ async function timestampsAt(
     let open = starts
     while (open.length > 0 && clock.monotonicMs() < endMs) {
       fetcher.assign(open)
-      for (const record of await fetcher.poll(endMs - clock.monotonicMs())) {
+      const seen = new Set<string>()
+      for (const record of await fetcher.poll(MAX_WAIT_MS)) {
         const key = partitionKey(record)
         if (!found.has(key) && record.timestamp >= 0) found.set(key, record.timestamp)
-        open = open.filter(each => partitionKey(each) !== key)
+        seen.add(key)
       }
+      const positions = new Map(fetcher.positions().map(each => [partitionKey(each), each.offset]))
+      open = open.filter(each => {
+        const key = partitionKey(each)
+        if (seen.has(key)) return false
+        if ((positions.get(key) ?? 0) < each.endOffset) return true
+        if (!each.hasLost) found.set(key, null)
+        return false
+      })
     }
   } finally {
     fetcher.close()

@@ -158,6 +158,7 @@ export {
   deleteShareGroupOffsets,
   describeShareGroup,
   fetchShareGroupOffsets,
+  fetchShareGroupPartitions,
   type ShareGroupOffset,
   type ShareTopicOutcome,
 } from './admin/share-groups.ts'

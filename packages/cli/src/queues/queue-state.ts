@@ -3,12 +3,13 @@ import {
   type Cluster,
   describeGroup,
   describeQueue,
-  fetchShareGroupOffsets,
+  fetchShareGroupPartitions,
   listGroups,
   type QueuePartition,
   type QueueQuestion,
   type TopicPartition,
 } from '@weir/client'
+import { errorCodes, KafkaError } from '@weir/protocol'
 import { CommandError } from '../errors.ts'
 import { unknownGroup } from '../names.ts'
 
@@ -65,14 +66,16 @@ export async function partitionsOfQueue(
   groupId: string,
   topic?: string,
 ): Promise<TopicPartition[]> {
-  const offsets = await fetchShareGroupOffsets(cluster, groupId)
+  const offsets = await fetchShareGroupPartitions(cluster, groupId)
   // A group that does not exist has none, too.
   if (offsets.length === 0) await shareGroupIds(cluster, [groupId])
   const found = offsets.filter(each => topic === undefined || each.topic === topic)
   if (found.length === 0 && topic !== undefined) {
     throw new CommandError(`group '${groupId}' has not consumed topic '${topic}'`)
   }
-  return found.sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
+  return found
+    .map(({ topic, partition }) => ({ topic, partition }))
+    .sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
 }
 
 export async function readQueue(
@@ -86,6 +89,33 @@ export async function readQueue(
     if (error !== null || value === null) throw error
     return { ...value, ...request }
   })
+}
+
+/** A partition whose counts are unknown, with the name of the error. */
+export interface QueueGap extends TopicPartition {
+  readonly gap: string
+}
+
+/** Like `readQueue`, but a partition that is unavailable becomes a gap instead of an error. */
+export async function readAvailable(
+  cluster: Cluster,
+  groupId: string,
+  question: QueueQuestion = {},
+): Promise<{ readonly states: PartitionState[]; readonly gaps: QueueGap[] }> {
+  const partitions = await partitionsOfQueue(cluster, groupId)
+  const outcomes = await describeQueue(cluster, groupId, partitions, question)
+  const states: PartitionState[] = []
+  const gaps: QueueGap[] = []
+  for (const { request, value, error } of outcomes) {
+    if (error === null && value !== null) states.push({ ...value, ...request })
+    else if (isUnavailable(error)) gaps.push({ ...request, gap: error.errorName })
+    else throw error
+  }
+  return { states, gaps }
+}
+
+export function isUnavailable(error: unknown): error is KafkaError {
+  return error instanceof KafkaError && errorCodes[error.errorName].retriable
 }
 
 export function statesOf(

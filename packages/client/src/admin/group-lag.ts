@@ -6,7 +6,7 @@ import { partitionKey, type TopicPartition } from '../topic-partition.ts'
 import { fetchGroupOffsets } from './group-offsets.ts'
 import type { DescribedGroup, GroupMember } from './groups.ts'
 import { listOffsets, OFFSET_LATEST, type OffsetAnswer, type OffsetQuery } from './offsets.ts'
-import { fetchShareGroupOffsets } from './share-groups.ts'
+import { fetchShareGroupPartitions } from './share-groups.ts'
 
 export interface PartitionLag extends TopicPartition {
   /**
@@ -20,7 +20,7 @@ export interface PartitionLag extends TopicPartition {
   readonly endOffset: number | null
   /** Null if the group has no committed offset, or if `gap` says why the lag is unknown. */
   readonly lag: number | null
-  /** Null if the end offset is known, otherwise the name of the error, such as LEADER_NOT_AVAILABLE. */
+  /** The error that left the end offset or a share group's state unknown, such as LEADER_NOT_AVAILABLE, or null. */
   readonly gap: string | null
   /** Always null in a share group, where several members work on a partition. */
   readonly member: GroupMember | null
@@ -66,19 +66,19 @@ export async function groupLag(cluster: Cluster, group: DescribedGroup): Promise
 
 /** The broker counts the lag: records after the start offset may be done, too. */
 async function shareGroupLag(cluster: Cluster, groupId: string): Promise<PartitionLag[]> {
-  const offsets = (await fetchShareGroupOffsets(cluster, groupId)).sort(comparePartitions)
+  const offsets = (await fetchShareGroupPartitions(cluster, groupId)).sort(comparePartitions)
   const ends = await listOffsets(
     cluster,
     offsets.map(({ topic, partition }) => ({ topic, partition, timestamp: OFFSET_LATEST })),
   )
-  return offsets.map(({ topic, partition, startOffset, leaderEpoch, lag }, index) => ({
+  return offsets.map(({ topic, partition, startOffset, leaderEpoch, lag, gap }, index) => ({
     topic,
     partition,
     committed: startOffset,
     committedEpoch: leaderEpoch,
     endOffset: ends[index]?.value?.offset ?? null,
     lag,
-    gap: gapOf(ends[index]),
+    gap: gap ?? gapOf(ends[index]),
     member: null,
   }))
 }

@@ -4,6 +4,7 @@ import {
   type Decoded,
   deleteShareGroupOffsetsApi,
   describeShareGroupOffsetsApi,
+  errorName,
   type KafkaError,
   shareGroupDescribeApi,
 } from '@weir/protocol'
@@ -83,6 +84,15 @@ export async function fetchShareGroupOffsets(
   cluster: Cluster,
   groupId: string,
 ): Promise<ShareGroupOffset[]> {
+  const partitions = await fetchShareGroupPartitions(cluster, groupId)
+  return partitions.flatMap(({ gap, ...offset }) => (gap === null ? offset : []))
+}
+
+/** All partitions of the group. `gap` names the error of one whose state cannot be read now. */
+export async function fetchShareGroupPartitions(
+  cluster: Cluster,
+  groupId: string,
+): Promise<(ShareGroupOffset & { readonly gap: string | null })[]> {
   return await withCoordinator(cluster, groupId, async connection => {
     const answer = await connection.request(describeShareGroupOffsetsApi, {
       groups: [{ groupId, topics: null }],
@@ -90,20 +100,14 @@ export async function fetchShareGroupOffsets(
     const [group] = answer.groups
     checkCode(group?.errorCode ?? -1, `offsets of group '${groupId}'`, group?.errorMessage)
     return (group?.topics ?? []).flatMap(({ topicName: topic, partitions }) =>
-      partitions.flatMap(
-        ({ partitionIndex: partition, startOffset, leaderEpoch, lag, errorCode }) =>
-          errorCode === 0
-            ? [
-                {
-                  topic,
-                  partition,
-                  startOffset: startOffset < 0 ? null : startOffset,
-                  leaderEpoch,
-                  lag: lag < 0 ? null : lag,
-                },
-              ]
-            : [],
-      ),
+      partitions.map(({ partitionIndex: partition, startOffset, leaderEpoch, lag, errorCode }) => ({
+        topic,
+        partition,
+        startOffset: errorCode !== 0 || startOffset < 0 ? null : startOffset,
+        leaderEpoch,
+        lag: errorCode !== 0 || lag < 0 ? null : lag,
+        gap: errorCode === 0 ? null : errorName(errorCode),
+      })),
     )
   })
 }

@@ -10,7 +10,7 @@ import {
 import { defineCommand } from '../../command.ts'
 import { withCluster } from '../../connect.ts'
 import { describeExistingGroup } from '../../existing-group.ts'
-import { lagAges } from '../../group-lag-age.ts'
+import { type LagAge, lagAges } from '../../group-lag-age.ts'
 import { isSettled } from '../../group-members.ts'
 import type { CliIo, Output } from '../../io.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
@@ -21,10 +21,7 @@ import { type Field, renderFields, renderTable } from '../../output/table.ts'
 import { formatDurationMs, parseDurationMs } from '../../values/duration.ts'
 import { formatAssignment } from './members.ts'
 
-interface PartitionRow extends PartitionLag {
-  /** The age of the first record that is not committed. Null if unknown. */
-  readonly lagMs: number | null
-}
+type PartitionRow = PartitionLag & LagAge
 
 interface GroupReport {
   readonly group: DescribedGroup
@@ -68,7 +65,7 @@ async function readReports(cluster: Cluster, names: readonly string[]): Promise<
       const group = await describeExistingGroup(cluster, name)
       const lag = await groupLag(cluster, group)
       const ages = await lagAges(cluster, lag)
-      return { group, lag: lag.map((row, index) => ({ ...row, lagMs: ages[index] ?? null })) }
+      return { group, lag: lag.map((row, index) => ({ ...row, ...(ages[index] as LagAge) })) }
     }),
   )
 }
@@ -123,8 +120,9 @@ function toJson({ group, lag }: GroupReport): unknown {
     lag: totalLag(lag).lag,
     isLagComplete: totalLag(lag).gaps.length === 0,
     lagSeconds: secondsOf(largestAge(lag)),
-    partitions: lag.map(({ member, lagMs, ...row }) => ({
+    partitions: lag.map(({ member, lagMs, isOnlyMarkers, ...row }) => ({
       ...row,
+      ...(isOnlyMarkers ? { isOnlyMarkers } : {}),
       lagSeconds: secondsOf(lagMs),
       memberId: member?.memberId ?? null,
       clientId: member?.clientId ?? null,
@@ -158,6 +156,12 @@ function lagFields(rows: readonly PartitionRow[]): Field[] {
     { name: 'Lag', value: `at least ${total}` },
     { name: 'Lag unknown', value: names.join(', ') },
   ]
+}
+
+function markerFields(rows: readonly PartitionRow[]): Field[] {
+  const names = rows.filter(row => row.isOnlyMarkers).map(row => `${row.topic}-${row.partition}`)
+  if (names.length === 0) return []
+  return [{ name: 'Caught up', value: `only transaction markers remain in ${names.join(', ')}` }]
 }
 
 /** The largest known age. Null if none is known. */
@@ -201,6 +205,7 @@ function renderReport(output: Output, { group, lag }: GroupReport): string {
     { name: 'Assignor', value: group.protocol },
     { name: 'Coordinator', value: `node ${group.coordinatorId}` },
     ...lagFields(lag),
+    ...markerFields(lag),
   ])
   if (lag.length === 0) return `${fields}\nThe group has no committed offsets and no partitions.\n`
   if (group.type === 'share') return `${fields}\n${renderShareGroup(output, { group, lag })}`

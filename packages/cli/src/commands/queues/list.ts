@@ -7,9 +7,10 @@ import { bootstrapOption, jsonOption } from '../../options.ts'
 import { printJson } from '../../output/json.ts'
 import { renderTable } from '../../output/table.ts'
 import {
-  partitionsOfQueue,
+  isUnavailable,
+  type QueueGap,
   type QueueState,
-  readQueue,
+  readAvailable,
   shareGroupIds,
   statesOf,
   type TenantState,
@@ -51,14 +52,15 @@ export const listQueuesCommand = defineCommand({
     }
     return await withCluster(io, args, async cluster => {
       const groupIds = await shareGroupIds(cluster, args.groups)
+      const warn = (line: string) => void io.stderr.write(`${line}\n`)
       if (isByTenant) {
-        const rows = await tenantRows(cluster, groupIds, args.tenant ?? null)
+        const { rows, isComplete } = await tenantRows(cluster, groupIds, args.tenant ?? null, warn)
         if (args.json) printJson(io, rows)
         else void io.stdout.write(renderTable(io.stdout, TENANT_COLUMNS, rows))
-        return 0
+        return isComplete ? 0 : 1
       }
-      const rows = (await Promise.all(groupIds.map(id => rowsOf(cluster, id)))).flat()
-      if (args.json) printJson(io, rows)
+      const rows = (await Promise.all(groupIds.map(id => rowsOf(cluster, id, warn)))).flat()
+      if (args.json) printJson(io, rows.map(toJson))
       else if (rows.length === 0) {
         void io.stderr.write(
           "No queue has had a worker yet. 'weir queues create NAME' makes one; its first worker brings it here.\n",
@@ -69,17 +71,34 @@ export const listQueuesCommand = defineCommand({
   },
 })
 
+type Warn = (line: string) => void
+
 interface Row extends QueueState {
-  /** Null for a user who may not read the dead letters. */
+  /** Null if the dead-letter topic is unavailable, or the user may not read it. */
   readonly dead: number | null
+  /** The partitions that the counts leave out. */
+  readonly gaps: readonly QueueGap[]
+}
+
+/** A script must not take a lower bound for the count. */
+function toJson({ gaps, ...row }: Row): unknown {
+  if (gaps.length === 0) return row
+  const { waiting, held, retrying } = row
+  const atLeast = { waiting, held, retrying }
+  return { ...row, waiting: null, held: null, retrying: null, atLeast, gaps }
+}
+
+function countColumn(title: string, name: 'waiting' | 'held' | 'retrying') {
+  const cell = (row: Row) => (row.gaps.length === 0 ? row[name] : `at least ${row[name]}`)
+  return { title, cell, align: 'right' as const }
 }
 
 const COLUMNS = [
   { title: 'GROUP', cell: (row: Row) => row.group },
   { title: 'TOPIC', cell: (row: Row) => row.topic },
-  { title: 'WAITING', cell: (row: Row) => row.waiting, align: 'right' as const },
-  { title: 'HELD', cell: (row: Row) => row.held, align: 'right' as const },
-  { title: 'RETRYING', cell: (row: Row) => row.retrying, align: 'right' as const },
+  countColumn('WAITING', 'waiting'),
+  countColumn('HELD', 'held'),
+  countColumn('RETRYING', 'retrying'),
   { title: 'DEAD', cell: (row: Row) => row.dead, align: 'right' as const },
   {
     title: 'OLDEST',
@@ -96,22 +115,36 @@ const TENANT_COLUMNS = [
   { title: 'RETRYING', cell: (row: TenantState) => row.retrying, align: 'right' as const },
 ]
 
-async function rowsOf(cluster: Cluster, groupId: string): Promise<Row[]> {
-  const partitions = await partitionsOfQueue(cluster, groupId)
-  const states = statesOf(
-    groupId,
-    await readQueue(cluster, groupId, partitions),
-    cluster.env.clock.nowMs(),
+const NOTHING = { waiting: 0, held: 0, retrying: 0, setAside: 0, oldestMs: null }
+
+async function rowsOf(cluster: Cluster, group: string, warn: Warn): Promise<Row[]> {
+  const [{ states, gaps }, letters] = await Promise.all([
+    readAvailable(cluster, group),
+    lettersOf(cluster, group, warn),
+  ])
+  warnOfGaps(group, gaps, warn)
+  const known = new Map(
+    statesOf(group, states, cluster.env.clock.nowMs()).map(state => [state.topic, state]),
   )
-  const letters = await lettersOf(cluster, groupId)
-  return states.map(state => {
-    if (letters === null) return { ...state, dead: null }
-    return { ...state, dead: (letters.get(state.topic) ?? 0) + state.setAside }
+  const topics = new Set([...known.keys(), ...gaps.map(({ topic }) => topic)])
+  return [...topics].map(topic => {
+    const state = known.get(topic) ?? { group, topic, ...NOTHING }
+    const dead = letters === null ? null : (letters.get(topic) ?? 0) + state.setAside
+    return { ...state, dead, gaps: gaps.filter(gap => gap.topic === topic) }
   })
 }
 
+function warnOfGaps(group: string, gaps: readonly QueueGap[], warn: Warn): void {
+  const names = gaps.map(({ topic, partition, gap }) => `${topic}-${partition} (${gap})`)
+  if (names.length > 0) warn(`The counts of group '${group}' leave out ${names.join(', ')}.`)
+}
+
 /** The numbers of the group's dead-letter records, by the topic that they came from. */
-async function lettersOf(cluster: Cluster, groupId: string): Promise<Map<string, number> | null> {
+async function lettersOf(
+  cluster: Cluster,
+  groupId: string,
+  warn: Warn,
+): Promise<Map<string, number> | null> {
   try {
     const topic = await deadLetterTopicOf(cluster, groupId)
     const counts = new Map<string, number>()
@@ -122,7 +155,9 @@ async function lettersOf(cluster: Cluster, groupId: string): Promise<Map<string,
     return counts
   } catch (error) {
     if (isForbidden(error)) return null
-    throw error
+    if (!isUnavailable(error)) throw error
+    warn(`The dead-letter records of group '${groupId}' cannot be counted: ${error.message}.`)
+    return null
   }
 }
 
@@ -130,11 +165,16 @@ async function tenantRows(
   cluster: Cluster,
   groupIds: readonly string[],
   tenant: string | null,
-): Promise<TenantState[]> {
+  warn: Warn,
+): Promise<{ readonly rows: TenantState[]; readonly isComplete: boolean }> {
   const question = { tenantCount: tenant === null ? MAX_TENANTS : 1, tenant }
-  const rows = groupIds.map(async groupId => {
-    const partitions = await partitionsOfQueue(cluster, groupId)
-    return tenantsOf(groupId, await readQueue(cluster, groupId, partitions, question))
+  let isComplete = true
+  const ofGroups = groupIds.map(async groupId => {
+    const { states, gaps } = await readAvailable(cluster, groupId, question)
+    warnOfGaps(groupId, gaps, warn)
+    isComplete &&= gaps.length === 0
+    return tenantsOf(groupId, states)
   })
-  return (await Promise.all(rows)).flat().slice(0, MAX_TENANTS)
+  const rows = (await Promise.all(ofGroups)).flat().slice(0, MAX_TENANTS)
+  return { rows, isComplete }
 }
