@@ -113,6 +113,7 @@ export class MemberConnection {
       principal: ANONYMOUS,
       apiVersion: VERSION,
       receivedMs: this.broker.env.clock.monotonicMs(),
+      throttle: () => {},
       respond: (response: unknown, onSent?: () => void) => {
         respond(response)
         onSent?.()

@@ -119,6 +119,7 @@ export class QueueBroker {
       ...common,
       env,
       authorizer: EVERYBODY_MAY,
+      quotas: { responseLimitOf: () => Number.POSITIVE_INFINITY, use: () => 0 },
       responseMemory: this.responseMemory,
       shares: { delivery: this.delivery },
       allBrokers: () => [],
