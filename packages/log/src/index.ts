@@ -1,3 +1,4 @@
+export { hashKey } from './compaction/key-hash.ts'
 export { type AcceptedLoss, acceptLoss } from './inspect/accept-loss.ts'
 export {
   type DumpedBatch,

@@ -22,6 +22,8 @@ export interface LogConfig {
   readonly cleanupCompact: boolean
   readonly retentionMs: number
   readonly retentionBytes: number
+  /** Records are kept for this long, whatever `retentionMs` and `retentionBytes` say; 0 turns it off. */
+  readonly minRetentionMs: number
   /** Deleted segment files are unlinked after this delay. */
   readonly fileDeleteDelayMs: number
   /** Acknowledgements wait for a sync when this many messages are not synced; 1 means always. */
@@ -48,6 +50,7 @@ export const DEFAULT_LOG_CONFIG: LogConfig = Object.freeze({
   cleanupCompact: false,
   retentionMs: 604_800_000,
   retentionBytes: Number.POSITIVE_INFINITY,
+  minRetentionMs: 0,
   fileDeleteDelayMs: 60_000,
   flushMessages: Number.POSITIVE_INFINITY,
   flushMs: Number.POSITIVE_INFINITY,
@@ -217,6 +220,11 @@ export interface LogListener {
   onFailure(failure: LogFailure): void
   /** A read found new damage. */
   onDamage?(): void
+  /**
+   * The offset up to which all replicas have compacted their logs. Tombstones and transaction
+   * markers from there on are kept, since another replica may still have the records that they end.
+   */
+  compactedByAllOffset?(): number
 }
 
 /** Damage that a read or a recovery found and that was not repaired yet. Offsets are half-open. */

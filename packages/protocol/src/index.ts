@@ -75,6 +75,7 @@ export {
   RECORD_BATCH_HEADER_BYTES,
   RECORD_BATCH_MAGIC,
   setBatchBaseOffset,
+  setBatchLastOffsetDelta,
   setBatchLeaderEpoch,
   setBatchLogAppendTime,
   verifyBatchCrc,

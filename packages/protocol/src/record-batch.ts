@@ -145,6 +145,12 @@ export function setBatchLeaderEpoch(b: Buffer, at: number, leaderEpoch: number):
   b.writeInt32BE(leaderEpoch, at + LEADER_EPOCH_AT)
 }
 
+/** Changes where the batch ends, and updates the checksum. No record may lie beyond the new end. */
+export function setBatchLastOffsetDelta(b: Buffer, at: number, lastOffsetDelta: number): void {
+  b.writeInt32BE(lastOffsetDelta, at + LAST_OFFSET_DELTA_AT)
+  writeBatchCrc(b, at)
+}
+
 /** Switches the batch to log append time, and updates the checksum. */
 export function setBatchLogAppendTime(b: Buffer, at: number, timestampMs: number): void {
   b.writeInt16BE(batchAttributes(b, at) | LOG_APPEND_TIME_BIT, at + ATTRIBUTES_AT)

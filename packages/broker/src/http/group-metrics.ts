@@ -134,7 +134,7 @@ async function lagOf(
     lag.isHere = true
     // What was deleted meanwhile cannot be read any more.
     const offset = Math.max(committedOffset, partition.log.logStartOffset)
-    const records = partition.highWatermark - offset
+    const records = (await partition.consumerEndOffset()) - offset
     if (records <= 0) continue
     lag.records += records
     const timestampMs = await reader.timestampAt(partition, offset)

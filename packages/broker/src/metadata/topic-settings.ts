@@ -32,6 +32,8 @@ export function partitionConfigOf(settings: NodeSettings, topic: string): Partit
 }
 
 function logConfigOf(settings: NodeSettings, config: TopicConfig): LogConfig {
+  // A new leader reads the deduplication window from the log, so the log has to keep it.
+  const dedupWindowMs = config.dedup?.windowMs ?? 0
   return {
     segmentBytes: config.segmentBytes,
     segmentMs: config.segmentMs,
@@ -42,11 +44,12 @@ function logConfigOf(settings: NodeSettings, config: TopicConfig): LogConfig {
     cleanupCompact: config.cleanupCompact,
     retentionMs: config.retentionMs,
     retentionBytes: config.retentionBytes,
+    minRetentionMs: dedupWindowMs,
     fileDeleteDelayMs: config.fileDeleteDelayMs,
     flushMessages: config.flushMessages,
     flushMs: config.flushMs,
     deleteRetentionMs: config.deleteRetentionMs,
-    minCompactionLagMs: config.minCompactionLagMs,
+    minCompactionLagMs: Math.max(config.minCompactionLagMs, dedupWindowMs),
     maxCompactionLagMs: config.maxCompactionLagMs,
     minCleanableDirtyRatio: config.minCleanableDirtyRatio,
     isLogAppendTime: config.isLogAppendTime,

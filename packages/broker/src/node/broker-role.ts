@@ -104,6 +104,7 @@ export class BrokerRole {
     this.#replicaManager = new ReplicaManager(plane.security.brokerEnv, logManager, {
       nodeId,
       configOf: topic => partitionConfigOf(settings, topic),
+      dedupMemoryBytes: settings.get('weir.dedup.memory.bytes'),
       onDiskFull: () => this.lifecycle.tellNews(),
       replication: {
         metadata: controller.image,

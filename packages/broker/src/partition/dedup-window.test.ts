@@ -83,3 +83,56 @@ t.test('a topic takes records in spite of damage from before it had ids', async 
   const { errorCode } = await plane.produce('unique', buildRecordBatch([record]))
   t.equal(errorCode, 0)
 })
+
+t.test('a tombstone is no duplicate of a value, and the reverse', async t => {
+  // Capitals are tombstones. The header has the same id as the key.
+  const cases = [
+    { header: null, sent: 'a A a a A A', stored: 5 },
+    { header: 'id', sent: 'a A a a A A', stored: 4 },
+    { header: null, sent: 'aAaaAA', stored: 5 },
+    { header: 'id', sent: 'aAaaAA', stored: 4 },
+    { header: null, sent: 'ab Aab', stored: 4 },
+    { header: 'id', sent: 'A aA', stored: 3 },
+  ]
+  for (const { header, sent, stored } of cases) {
+    for (const restarts of [false, true]) {
+      const plane = await DataPlane.open()
+      const dedup = { header, windowMs: WINDOW_MS }
+      plane.createTopic('unique', 1, { dedup, log: { isLogAppendTime: true } })
+      for (const word of sent.split(' ')) {
+        const records = [...word].map(letter => {
+          const key = letter.toLowerCase()
+          const headers = [{ key: 'id', value: Buffer.from(key) }]
+          return { timestamp: 0, key, value: key === letter ? 'v' : null, headers }
+        })
+        await plane.produce('unique', buildRecordBatch(records))
+        if (restarts) await plane.restart()
+      }
+      t.equal(await plane.sim.complete(storedCount(plane)), stored, `${sent} by ${header}`)
+    }
+  }
+})
+
+t.test('retention keeps the records of the window', async t => {
+  const plane = await DataPlane.open()
+  const limits = { retentionMs: 1000, retentionBytes: 0, segmentMs: 100 }
+  plane.createTopic('unique', 1, {
+    log: { ...limits, isLogAppendTime: true, minRetentionMs: WINDOW_MS },
+  })
+  const { log } = plane.partition('unique')
+  for (const key of ['a', 'b']) {
+    await plane.produce('unique', buildRecordBatch([{ timestamp: 0, key, value: 'v' }]))
+    await plane.sim.run({ forMs: 2000 })
+  }
+  t.equal(await plane.sim.complete(log.applyRetention(plane.env.clock.nowMs())), 0)
+  t.equal(await plane.sim.complete(log.applyRetention(plane.env.clock.nowMs() + WINDOW_MS)), 2)
+})
+
+t.test('what is left of a compressed batch stays within max.message.bytes', async t => {
+  const plane = await DataPlane.open()
+  plane.createTopic('unique', 1, { dedup: { header: null, windowMs: WINDOW_MS } })
+  const records = [...'aabc'].map(key => ({ timestamp: 0, key, value: 'v'.repeat(900_000) }))
+  await plane.produce('unique', buildRecordBatch(records, { codec: 'gzip' }))
+  t.equal(await plane.sim.complete(storedCount(plane)), 3)
+  t.ok(plane.partition('unique').log.sizeInBytes < 100_000)
+})

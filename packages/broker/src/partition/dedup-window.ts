@@ -1,9 +1,10 @@
 // The ids that a partition has seen lately (weir.dedup.by), on its leader. A record with one of them is left out
-// of its batch, and its producer is told success.
+// of its batch, and the produce request succeeds.
 //
 // Invariants: an id is known only if its record is in the log, so that nothing is lost when an append fails; each
-// leader reads the window from its own log before it takes records. Records of transactions are not looked at:
-// they may be aborted, and have to come again then.
+// leader reads the window from its own log before it takes records. Records of transactions are always stored and
+// never remembered, because they may be aborted and sent again. A tombstone and a value are never duplicates of
+// each other, and each makes the window forget the other.
 
 import { type Env, errorMessage } from '@weir/core'
 import {
@@ -12,6 +13,7 @@ import {
   batchMaxTimestamp,
   batchPayload,
   batchPositions,
+  batchRecordCount,
   DEFAULT_DECOMPRESSION_LIMIT_BYTES,
   isControl,
   isTransactional,
@@ -20,13 +22,14 @@ import {
   RecordWalker,
 } from '@weir/protocol'
 import { batchWithRecords } from './batch-with-records.ts'
-import { withOrigin } from './dedup-origin.ts'
+import { OPPOSITE_ID, OWN_ID, RecordIds } from './dedup-id.ts'
+import { IdMemory, IdTable, MAX_PARTITION_IDS } from './id-table.ts'
 import type { Partition } from './partition.ts'
 import type { PartitionListener } from './partition-types.ts'
 
 const READ_BYTES = 1024 * 1024
-/** Beyond it the oldest ids are forgotten early. */
-const MAX_IDS = 1_000_000
+/** @limit Topics | Records in one batch for a topic with `weir.dedup.by` | records | The batch is refused with MESSAGE_TOO_LARGE. */
+export const MAX_DEDUP_BATCH_RECORDS = 150_000
 const WARN_INTERVAL_MS = 60_000
 
 export interface DedupRules {
@@ -36,7 +39,6 @@ export interface DedupRules {
 }
 
 export class DedupWindow implements PartitionListener {
-  readonly leaderEpoch: number
   readonly rules: DedupRules
   /** Rejects with KafkaError if the log cannot be read; then another window has to be made. */
   readonly loaded: Promise<void>
@@ -45,16 +47,18 @@ export class DedupWindow implements PartitionListener {
   isBroken = false
   readonly #env: Env
   readonly #partition: Partition
-  /** When each id was seen, the oldest first. */
-  readonly #seenMs = new Map<string, number>()
-  #fresh: string[] = []
+  readonly #ids: RecordIds
+  readonly #seen: IdTable
+  /** For the ids of one batch, which `MAX_DEDUP_BATCH_RECORDS` limits. */
+  readonly #batchMemory = new IdMemory(Number.POSITIVE_INFINITY)
   #warnedMs = Number.NEGATIVE_INFINITY
 
-  constructor(env: Env, partition: Partition, rules: DedupRules) {
+  constructor(env: Env, partition: Partition, rules: DedupRules, memory: IdMemory) {
     this.#env = env
     this.#partition = partition
     this.rules = rules
-    this.leaderEpoch = partition.leaderEpoch
+    this.#ids = new RecordIds(rules.header, env.random.u32() | 0)
+    this.#seen = new IdTable(memory)
     partition.watchers.addListener(this)
     this.loaded = this.#load()
     this.loaded.catch(() => this.close())
@@ -69,6 +73,7 @@ export class DedupWindow implements PartitionListener {
 
   close(): void {
     this.isBroken = true
+    this.#seen.clear()
     this.#partition.watchers.removeListener(this)
   }
 
@@ -86,13 +91,17 @@ export class DedupWindow implements PartitionListener {
         view: 'logEnd',
       })
       if (outcome.kind === 'failed') throw new KafkaError(outcome.error, outcome.message)
-      if (outcome.bytes === 0) break
+      if (outcome.bytes === 0 || this.isBroken) {
+        outcome.release()
+        break
+      }
       for (const chunk of outcome.chunks) {
-        for (const at of batchPositions(chunk))
-          if (isPlain(chunk, at)) this.#seeAll(chunk, at, nowMs)
+        for (const at of batchPositions(chunk)) this.#seeAll(chunk, at, nowMs)
       }
       fetchOffset = outcome.endOffset
       outcome.release()
+      // Reads from memory complete at once, and would keep other clients waiting.
+      await new Promise<void>(resolve => this.#env.clock.soon(resolve))
     }
     this.isLoaded = true
   }
@@ -101,7 +110,7 @@ export class DedupWindow implements PartitionListener {
     // The clock of an earlier leader may have been ahead.
     const seenMs = Math.min(nowMs, batchMaxTimestamp(chunk, at))
     try {
-      for (const { id } of this.#recordsOf(chunk, at)) if (id !== null) this.#see(id, seenMs)
+      this.#see(chunk, at, seenMs)
     } catch (error) {
       // From before the topic had ids, when nobody looked into its batches.
       if (!(error instanceof RecordsError)) throw error
@@ -116,84 +125,94 @@ export class DedupWindow implements PartitionListener {
 
   /** The batch with the records whose ids are new. `remember` has to be called once it is in the log. */
   withoutDuplicates(batch: Buffer, nowMs: number): Buffer {
-    this.#fresh = []
-    if (!isPlain(batch, 0)) return batch
-    this.#expire(nowMs)
-    const kept: Buffer[] = []
-    const fresh = new Set<string>()
-    let hasDuplicates = false
-    for (const { id, bytes } of this.#recordsOf(batch, 0)) {
-      if (id !== null && (this.#isKnown(id, nowMs) || fresh.has(id))) {
-        hasDuplicates = true
-        continue
+    const oldMs = nowMs - this.rules.windowMs
+    this.#seen.expire(oldMs)
+    if (isTransactional(batchAttributes(batch, 0))) return batch
+    const ids = this.#ids
+    // What the earlier records of this batch change: an id at `oldMs` counts as forgotten.
+    const changes = batchRecordCount(batch, 0) > 1 ? new IdTable(this.#batchMemory) : null
+    const payload = batchPayload(batch, 0, DEFAULT_DECOMPRESSION_LIMIT_BYTES)
+    const kept = new KeptRecords(payload)
+    const walker = new RecordWalker()
+    walker.reset(payload, 0, payload.length)
+    for (let start = 0; !walker.isAtEnd && walker.next(); start = walker.position) {
+      if (ids.read(walker, payload)) {
+        const changedMs = changes?.timeOf(ids.hashes, OWN_ID) ?? Number.NEGATIVE_INFINITY
+        const seenMs = changedMs >= oldMs ? changedMs : this.#seen.timeOf(ids.hashes, OWN_ID)
+        if (seenMs > oldMs) continue
+        if (ids.isRemembered) changes?.add(ids.hashes, OWN_ID, nowMs)
+        if (ids.isTombstone || ids.hasTombstones) changes?.add(ids.hashes, OPPOSITE_ID, oldMs)
       }
-      kept.push(bytes)
-      if (id !== null) fresh.add(id)
+      kept.add(start, walker.position)
     }
-    this.#fresh = [...fresh]
-    return hasDuplicates ? batchWithRecords(batch, 0, kept) : batch
+    changes?.clear()
+    if (kept.count === batchRecordCount(batch, 0)) return batch
+    return batchWithRecords(batch, 0, kept.pieces(), {
+      count: kept.count,
+      maxPlainBytes: this.#partition.config.maxMessageBytes,
+    })
   }
 
-  remember(nowMs: number): void {
-    for (const id of this.#fresh) this.#see(id, nowMs)
-    this.#fresh = []
+  /** Notes the records of a batch that was appended. */
+  remember(batch: Buffer, nowMs: number): void {
+    this.#see(batch, 0, nowMs)
   }
 
-  #isKnown(id: string, nowMs: number): boolean {
-    const seenMs = this.#seenMs.get(id)
-    return seenMs !== undefined && nowMs - seenMs < this.rules.windowMs
+  #see(b: Buffer, at: number, seenMs: number): void {
+    const attributes = batchAttributes(b, at)
+    if (isControl(attributes)) return
+    const ids = this.#ids
+    const payload = batchPayload(b, at, DEFAULT_DECOMPRESSION_LIMIT_BYTES)
+    const walker = new RecordWalker()
+    walker.reset(payload, 0, payload.length)
+    while (!walker.isAtEnd && walker.next()) {
+      if (!ids.read(walker, payload)) continue
+      // Also in a transaction: if it is aborted, a duplicate may be stored, but no record is lost.
+      if (ids.isTombstone || ids.hasTombstones) this.#seen.delete(ids.hashes, OPPOSITE_ID)
+      if (ids.isRemembered && !isTransactional(attributes)) {
+        this.#seen.add(ids.hashes, OWN_ID, seenMs)
+      }
+    }
+    if (this.#seen.evictedCount > 0) this.#warnOfEvictions()
   }
 
-  #see(id: string, nowMs: number): void {
-    // Behind the others, also if it was stored before.
-    this.#seenMs.delete(id)
-    this.#seenMs.set(id, nowMs)
-    if (this.#seenMs.size <= MAX_IDS) return
-    const [oldest] = this.#seenMs.keys()
-    if (oldest !== undefined) this.#seenMs.delete(oldest)
+  #warnOfEvictions(): void {
+    const nowMs = this.#env.clock.monotonicMs()
     if (nowMs - this.#warnedMs < WARN_INTERVAL_MS) return
     this.#warnedMs = nowMs
     this.#env.log.warn('ids are forgotten before their window is over', {
       topic: this.#partition.topic,
       partitionIndex: this.#partition.partitionIndex,
-      ids: MAX_IDS,
-      setting: 'weir.dedup.window.ms',
+      ids: this.#seen.capacity,
+      setting:
+        this.#seen.capacity < MAX_PARTITION_IDS
+          ? 'weir.dedup.memory.bytes'
+          : 'weir.dedup.window.ms',
     })
-  }
-
-  #expire(nowMs: number): void {
-    for (const [id, seenMs] of this.#seenMs) {
-      if (nowMs - seenMs < this.rules.windowMs) return
-      this.#seenMs.delete(id)
-    }
-  }
-
-  *#recordsOf(b: Buffer, at: number): Generator<{ id: string | null; bytes: Buffer }> {
-    const payload = batchPayload(b, at, DEFAULT_DECOMPRESSION_LIMIT_BYTES)
-    const walker = new RecordWalker()
-    walker.reset(payload, 0, payload.length)
-    let start = 0
-    while (!walker.isAtEnd && walker.next()) {
-      const end = walker.position
-      yield { id: this.#idOf(walker, payload), bytes: payload.subarray(start, end) }
-      start = end
-    }
-  }
-
-  /** The exact bytes: two ids are never taken for one. Null: the record has none, and is always kept. */
-  #idOf(walker: RecordWalker, payload: Buffer): string | null {
-    const { header } = this.rules
-    const { keyAt, keyLength, headerCount } = walker
-    const headers = headerCount === 0 ? [] : walker.headers()
-    const key = () =>
-      keyLength < 0 ? undefined : payload.toString('latin1', keyAt, keyAt + keyLength)
-    const id =
-      header === null ? key() : headers.find(each => each.key === header)?.value?.toString('latin1')
-    return id === undefined ? null : withOrigin(id, headers)
+    this.#seen.evictedCount = 0
   }
 }
 
-function isPlain(b: Buffer, at: number): boolean {
-  const attributes = batchAttributes(b, at)
-  return !isControl(attributes) && !isTransactional(attributes)
+/** The records that stay in a batch, as runs of neighbours. */
+class KeptRecords {
+  count = 0
+  readonly #payload: Buffer
+  /** The start and end of each run. */
+  readonly #bounds: number[] = []
+
+  constructor(payload: Buffer) {
+    this.#payload = payload
+  }
+
+  add(start: number, end: number): void {
+    this.count++
+    if (this.#bounds.at(-1) === start) this.#bounds[this.#bounds.length - 1] = end
+    else this.#bounds.push(start, end)
+  }
+
+  pieces(): Buffer[] {
+    return Array.from({ length: this.#bounds.length / 2 }, (_, index) =>
+      this.#payload.subarray(this.#bounds[2 * index], this.#bounds[2 * index + 1]),
+    )
+  }
 }

@@ -8,6 +8,8 @@ export interface FollowerFetch {
   readonly logStartOffset: number
   /** The broker epoch of the follower; -1 if the request does not contain it. */
   readonly brokerEpoch: number
+  /** The follower has compacted its log up to this offset; -1 if the request does not contain it. */
+  readonly compactedOffset?: number
 }
 
 export class FollowerState {
@@ -18,6 +20,8 @@ export class FollowerState {
    */
   logEndOffset = -1
   logStartOffset = -1
+  /** The offset up to which it has compacted its log; 0 before its first fetch. */
+  compactedOffset = 0
   /** The broker epoch of its last fetch. */
   brokerEpoch = -1
   /** When it last had everything, in monotonic time. */
@@ -50,6 +54,9 @@ export class FollowerState {
     }
     this.logEndOffset = fetch.fetchOffset
     this.logStartOffset = fetch.logStartOffset
+    // A follower of an older release does not report it. It has at least the records below its fetch offset.
+    const { compactedOffset = -1 } = fetch
+    this.compactedOffset = compactedOffset < 0 ? fetch.fetchOffset : compactedOffset
     this.brokerEpoch = fetch.brokerEpoch
     this.#lastFetchMs = nowMs
     this.#lastFetchLeaderEnd = leaderEndOffset

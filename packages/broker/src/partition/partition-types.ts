@@ -3,6 +3,7 @@
 import type { PartitionImage } from '@weir/controller'
 import type { ErrorName } from '@weir/protocol'
 import type { TurnBudget } from '../limits/turn-budget.ts'
+import type { IdMemory } from './id-table.ts'
 import type { IsrAuthority } from './leader-state.ts'
 import type { Partition } from './partition.ts'
 import type { PartitionConfig } from './partition-config.ts'
@@ -61,6 +62,8 @@ export type AppendRefusal = {
 
 /** Shared by all partitions of a node. */
 export interface PartitionOptions {
+  /** The memory that the deduplication windows of this broker share. */
+  readonly dedupMemory: IdMemory
   readonly nodeId: number
   /** Null on a single node. */
   readonly authority: IsrAuthority | null

@@ -34,6 +34,7 @@ import type {
 import { PartitionWatchers } from './partition-watchers.ts'
 import { type AckWaiter, PendingAcks } from './pending-acks.ts'
 import type { WriterRun } from './record-writers.ts'
+import { RecordsEnd } from './records-end.ts'
 import { markerBatch, type TransactionMarker } from './transaction-marker.ts'
 
 export class Partition implements LogListener {
@@ -50,6 +51,7 @@ export class Partition implements LogListener {
   #appendQueue: AppendQueue | null = null
   #lowWatermark: LowWatermark | null = null
   #dedup: DedupWindow | null = null
+  #recordsEnd: RecordsEnd | null = null
   #leaderOptions: LeaderOptions | null = null
   #image: PartitionImage
   readonly #options: PartitionOptions
@@ -61,6 +63,8 @@ export class Partition implements LogListener {
   readonly #writtenAcks = new PendingAcks()
   readonly #committedAcks = new PendingAcks()
   #isClosed = false
+  /** On a follower, the value of `compactedByAllOffset` that the leader sent last. */
+  leaderCompactedOffset = 0
   /** For record-writers.ts. */
   writerRun: WriterRun | null = null
 
@@ -124,11 +128,15 @@ export class Partition implements LogListener {
     const rules = this.#config.dedup
     const known = this.#dedup
     if (rules === null) return null
-    const isCurrent = known?.leaderEpoch === this.leaderEpoch && known.rules === rules
-    if (known !== null && isCurrent && !known.isBroken) return known
-    known?.close()
-    this.#dedup = new DedupWindow(this.#env, this, rules)
+    if (known !== null && !known.isBroken) return known
+    this.#dedup = new DedupWindow(this.#env, this, rules, this.#options.dedupMemory)
     return this.#dedup
+  }
+  /** Where the records end for consumers; null for topics without weir.dedup.by. */
+  get recordsEnd(): RecordsEnd | null {
+    if (this.#config.dedup === null) return null
+    this.#recordsEnd ??= new RecordsEnd(this)
+    return this.#recordsEnd
   }
   get lowWatermark(): LowWatermark {
     this.#lowWatermark ??= new LowWatermark(this.#env, () => this.#leader?.lowWatermark() ?? null)
@@ -151,9 +159,12 @@ export class Partition implements LogListener {
     if (image === before || this.#isClosed) return
     this.#image = image
     const isNewEpoch = image.leaderEpoch !== before.leaderEpoch
+    // A replica that was added has compacted nothing yet.
+    if (image.replicas.some(id => !before.replicas.includes(id))) this.leaderCompactedOffset = 0
     if (isNewEpoch) {
       this.#leader?.close()
       this.#leader = null
+      this.#dedup?.close()
       if (image.leader !== this.#nodeId) {
         // These records were appended and may still be committed, so the result is neither a
         // success nor "not leader".
@@ -211,6 +222,11 @@ export class Partition implements LogListener {
   }
 
   updateConfig(config: PartitionConfig): void {
+    const before = this.#config.dedup
+    const { dedup } = config
+    if (dedup?.header !== before?.header || dedup?.windowMs !== before?.windowMs) {
+      this.#dedup?.close()
+    }
     this.#config = config
     this.#validation = null
     // A smaller ISR may be sufficient now.
@@ -358,6 +374,7 @@ export class Partition implements LogListener {
       await task()
     } finally {
       this.#cutCount--
+      this.#recordsEnd = null
       if (this.#cutCount === 0) this.#followerListener?.onFollowerCut()
       if (this.#cutCount === 0 && this.#leader === null) {
         this.#maybeLead()
@@ -396,6 +413,12 @@ export class Partition implements LogListener {
     if (view === 'logEnd') return this.log.logEndOffset
     if (view === 'replica') return this.log.writtenEndOffset
     return view === 'committed' ? this.log.lastStableOffset : this.log.highWatermark
+  }
+
+  /** Like `endOffsetOf`, without the offsets of dropped duplicates at the end. Lag counts up to it. */
+  async consumerEndOffset(view: ReadView = 'uncommitted'): Promise<number> {
+    const endOffset = this.endOffsetOf(view)
+    return (await this.recordsEnd?.below(endOffset)) ?? endOffset
   }
 
   /**
@@ -458,6 +481,15 @@ export class Partition implements LogListener {
     this.#followerListener?.onFollowerWritten()
   }
 
+  compactedByAllOffset(): number {
+    if (this.#leader === null) return this.leaderCompactedOffset
+    let offset = this.log.compactedOffset
+    for (const follower of this.#leader.followers) {
+      offset = Math.min(offset, follower.compactedOffset)
+    }
+    return offset
+  }
+
   onDamage(): void {
     this.#followerListener?.onFollowerDamaged()
   }
@@ -467,6 +499,7 @@ export class Partition implements LogListener {
     this.#isClosed = true
     this.#leader?.close()
     this.#leader = null
+    this.#dedup?.close()
     this.#lowWatermark?.check()
     this.#followerListener = null
     this.log.setListener(null)

@@ -1,6 +1,8 @@
 // Appends a valid batch as the leader, without the records whose ids are known (weir.dedup.by).
 
 import type { AppendOptions, AppendOutcome } from '@weir/log'
+import { batchRecordCount } from '@weir/protocol'
+import { MAX_DEDUP_BATCH_RECORDS } from './dedup-window.ts'
 import type { Partition } from './partition.ts'
 import type { AppendRefusal } from './partition-types.ts'
 
@@ -17,8 +19,12 @@ export function appendProduced(
     const message = 'the ids of earlier records are being read'
     return { kind: 'failed', error: 'NOT_LEADER_OR_FOLLOWER', message }
   }
+  if (batchRecordCount(batch, 0) > MAX_DEDUP_BATCH_RECORDS) {
+    const message = `a batch for a topic with weir.dedup.by may have at most ${MAX_DEDUP_BATCH_RECORDS} records`
+    return { kind: 'failed', error: 'MESSAGE_TOO_LARGE', message }
+  }
   const fresh = dedup.withoutDuplicates(batch, nowMs)
   const outcome = partition.appendAsLeader(fresh, 'client', nowMs, guard)
-  if (outcome.kind === 'appended') dedup.remember(nowMs)
+  if (outcome.kind === 'appended') dedup.remember(fresh, nowMs)
   return outcome
 }

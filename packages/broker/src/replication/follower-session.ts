@@ -71,6 +71,7 @@ export class FollowerSession {
         lastFetchedEpoch: followed.lastFetchedEpoch,
         logStartOffset: partition.log.logStartOffset,
         partitionMaxBytes,
+        compactedOffset: partition.config.log.cleanupCompact ? partition.log.compactedOffset : -1,
       })
     }
     return {

@@ -105,6 +105,7 @@ export class PartitionApplier {
     const { log } = partition
     followed.succeeded()
     partition.updateFollowerHighWatermark(answer.highWatermark)
+    partition.leaderCompactedOffset = answer.compactedOffset
     const logStartOffset = Math.min(answer.logStartOffset, log.highWatermark)
     if (logStartOffset <= log.logStartOffset || followed.isAdvancing) return
     followed.isAdvancing = true

@@ -9,6 +9,7 @@ import { assert, type Env, type Timer } from '@weir/core'
 import type { Log, LogManager } from '@weir/log'
 import { ReplicationQuota } from '../limits/replication-quota.ts'
 import { TurnBudget } from '../limits/turn-budget.ts'
+import { IdMemory } from '../partition/id-table.ts'
 import { Partition } from '../partition/partition.ts'
 import type { PartitionConfig } from '../partition/partition-config.ts'
 import type { PartitionOptions } from '../partition/partition-types.ts'
@@ -32,6 +33,8 @@ const BATCH_BYTES_PER_TURN = 512 * 1024
 const METADATA_TOPIC = '__cluster_metadata'
 
 export interface ReplicaManagerOptions {
+  /** weir.dedup.memory.bytes. */
+  readonly dedupMemoryBytes?: number
   readonly nodeId: number
   /** The current settings of a topic. */
   readonly configOf: (topic: string) => PartitionConfig
@@ -113,6 +116,7 @@ export class ReplicaManager {
           : new NodeAuthority(nodeId, this.#replication.links, this.#replication.changes),
       guard: links?.guard ?? null,
       turns: this.appendTurns,
+      dedupMemory: new IdMemory(options.dedupMemoryBytes),
       onLateLeader: partition => this.#tellLeader(partition),
       onDiskFull: partition => {
         this.#full.add(partition)

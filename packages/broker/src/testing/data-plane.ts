@@ -307,6 +307,7 @@ export class DataPlane {
             partitionMaxBytes: 1_000_000,
             replicaDirectoryId: '',
             highWatermark: -1,
+            compactedOffset: -1,
             ...partition,
           })),
         })),

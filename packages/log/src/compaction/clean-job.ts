@@ -45,6 +45,8 @@ export interface CleanInput {
   readonly lastOfProducers: readonly LastOfProducer[]
   readonly nowMs: number
   readonly deleteRetentionMs: number
+  /** Tombstones and markers from this offset on are kept, however old they are. */
+  readonly compactedByAllOffset: number
   readonly indexIntervalBytes: number
   readonly bytesPerSecond: number
 }
@@ -205,6 +207,7 @@ class GroupCleaning {
 
   #isPastHorizon(batch: Buffer): boolean {
     if (!hasDeleteHorizon(batchAttributes(batch, 0))) return false
+    if (batchLastOffset(batch, 0) >= this.#input.compactedByAllOffset) return false
     return batchBaseTimestamp(batch, 0) <= this.#input.nowMs
   }
 

@@ -126,12 +126,15 @@ class Cleaning {
   readonly #cutEpoch: number
   /** The directory of the copies, since the log may move to another one meanwhile. */
   readonly #directory: string
+  readonly #compactedByAllOffset: number
 
   constructor(state: LogState, options: CleanerOptions) {
     this.#state = state
     this.#options = options
     this.#cutEpoch = state.cutEpoch
     this.#directory = state.directory
+    this.#compactedByAllOffset =
+      state.listener?.compactedByAllOffset?.() ?? Number.POSITIVE_INFINITY
   }
 
   get #isObsolete(): boolean {
@@ -231,6 +234,7 @@ class Cleaning {
       lastOfProducers: this.#lastOfProducers(),
       nowMs: env.clock.nowMs(),
       deleteRetentionMs: state.config.deleteRetentionMs,
+      compactedByAllOffset: this.#compactedByAllOffset,
       indexIntervalBytes: state.config.indexIntervalBytes,
       bytesPerSecond: this.#options.bytesPerSecond,
     })

@@ -87,6 +87,11 @@ export class Log {
     return this.#state.lastStableOffset
   }
 
+  /** Compaction has cleaned everything below this offset. */
+  get compactedOffset(): number {
+    return Math.max(this.#state.firstDirtyOffset, this.#state.startOffset)
+  }
+
   /** Bytes of all segments. */
   get sizeInBytes(): number {
     return sizeOf(this.#state.segments)

@@ -81,6 +81,7 @@ function countExpired(
   config: RetentionRules = state.config,
 ): number {
   const { segments } = state
+  const { minRetentionMs } = state.config
   let excessBytes = sizeOf(segments) - config.retentionBytes
   let count = 0
   for (const [index, segment] of segments.entries()) {
@@ -93,8 +94,10 @@ function countExpired(
     }
     if (isActive && segment.writtenBytes < segment.bytes) break
     const isBelowStart = segment.endOffset <= state.startOffset
-    const isTooOld = config.cleanupDelete && nowMs - segment.newestMs > config.retentionMs
-    const isTooMuch = config.cleanupDelete && !isActive && excessBytes >= segment.bytes
+    const ageMs = nowMs - segment.newestMs
+    const mayDelete = config.cleanupDelete && (minRetentionMs === 0 || ageMs > minRetentionMs)
+    const isTooOld = mayDelete && ageMs > config.retentionMs
+    const isTooMuch = mayDelete && !isActive && excessBytes >= segment.bytes
     if (!isTooOld && !isTooMuch && !(isBelowStart && !isActive)) break
     excessBytes -= segment.bytes
     count = index + 1

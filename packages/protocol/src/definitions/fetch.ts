@@ -18,6 +18,9 @@ import {
   uuid,
 } from '../schema.ts'
 
+/** Far above Kafka's tags. A broker that does not know a tag skips its field. */
+const WEIR_TAG = 100
+
 export const fetchApi = api({
   key: 1,
   name: 'Fetch',
@@ -51,6 +54,8 @@ export const fetchApi = api({
         partitionMaxBytes: int32(),
         replicaDirectoryId: uuid({ since: 17, tag: 0, ignorable: true }),
         highWatermark: looseInt64({ since: 18, tag: 1, default: 2 ** 63, ignorable: true }),
+        // Only between Weir brokers: the follower has compacted its log up to this offset.
+        compactedOffset: int64({ since: 15, tag: WEIR_TAG, default: -1, ignorable: true }),
       }),
     }),
     forgottenTopicsData: array(
@@ -97,6 +102,8 @@ export const fetchApi = api({
             epoch: int32({ default: -1 }),
           },
         ),
+        // Only between Weir brokers: all replicas have compacted their logs up to this offset.
+        compactedOffset: int64({ since: 15, tag: WEIR_TAG, default: -1, ignorable: true }),
         abortedTransactions: array(
           { nullable: true, ignorable: true },
           {

@@ -1,7 +1,7 @@
 // Broker settings that only Weir has.
 
 import { httpListenProblem } from '../checks.ts'
-import { boolean, int, list, string } from '../row.ts'
+import { boolean, int, list, long, string } from '../row.ts'
 
 // biome-ignore format: one row a line.
 export const weirRows = [
@@ -16,6 +16,7 @@ export const weirRows = [
   string('weir.produce.validation', 'full', { oneOf: ['full', 'batch'] }, 'How far produced batches are checked: full walks every record, batch stops at the batch.'),
   string('weir.log.level', 'info', { oneOf: ['debug', 'info', 'warn', 'error', 'silent'], update: 'cluster-wide' }, 'The least important lines of the process log that are written.'),
   string('weir.log.format', 'auto', { oneOf: ['auto', 'text', 'json'] }, 'Form of the process log; auto is text on a terminal and JSON elsewhere.'),
+  long('weir.dedup.memory.bytes', 268_435_456, { min: 1_048_576, unit: 'bytes' }, 'Memory for the ids of weir.dedup.by in all partitions, at 32 bytes each. When it is used up, the partitions with the most ids forget their oldest ones early and log a warning.'),
   int('weir.tail.memory.bytes', 33_554_432, { min: 1_048_576, unit: 'bytes' }, 'Memory for the newest records of all partitions, which consumers at the end read.'),
   int('weir.worker.threads', 2, { min: 1, max: 16 }, 'Threads for long work: recovery, cleaning, large decompressions.'),
 ] as const

@@ -101,26 +101,28 @@ function checkSent(history: History, sent: Sent, stored: Stored | undefined): st
 /** The leader decides between sending and acknowledgement, so near the end of a window both are right. */
 function isDuplicate(history: History, sent: Sent): 'yes' | 'no' | 'either' {
   const { dedup } = history.rules
-  if (dedup === null || sent.isTombstone) return 'no'
+  if (dedup === null || (sent.isTombstone && dedup.by === 'key')) return 'no'
   const ackedMs = sent.ackedMs ?? Number.POSITIVE_INFINITY
   const sameId = history.stored.filter(each => each.sent.id === sent.id)
   const isPlain = (each: Stored) => each.sent.transaction === null && !each.isCopy
   const place = history.sent.indexOf(sent)
   const last = sameId.findLast(each => isPlain(each) && history.sent.indexOf(each.sent) < place)
   // Redriven records and committed transactions are always stored. The window may or may not note them.
+  // A tombstone ends the window of a value, and the reverse, before the outcome of its transaction is known.
   const others = sameId.filter(
     each =>
       !isPlain(each) &&
-      each.state !== 'aborted' &&
+      (each.state !== 'aborted' || each.sent.isTombstone !== sent.isTombstone) &&
       each.offset > (last?.offset ?? -1) &&
       each.timestamp <= ackedMs &&
       sent.sentMs - each.committedMs <= dedup.windowMs,
   )
   const isOver = last === undefined || sent.sentMs - last.committedMs > dedup.windowMs
-  if (isOver || (last.sent.isTombstone && dedup.by === 'key')) {
+  // A tombstone and a value are never duplicates of each other.
+  if (isOver || last.sent.isTombstone !== sent.isTombstone) {
     return others.length === 0 ? 'no' : 'either'
   }
-  const mayBeForgotten = last.sent.isTombstone || others.some(each => each.sent.isTombstone)
+  const mayBeForgotten = others.some(each => each.sent.isTombstone !== sent.isTombstone)
   return !mayBeForgotten && ackedMs - last.sent.sentMs < dedup.windowMs - 1 ? 'yes' : 'either'
 }
 

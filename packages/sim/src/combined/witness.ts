@@ -25,6 +25,8 @@ export function nameOf(record: {
 
 export class Witness {
   /** Everything below this offset is in the history. */
+  #readOffset = 0
+  /** The offset after the last record or marker, which every consumer has to reach. */
   endOffset = 0
   readonly #stage: Stage
   readonly #watched = new WeakSet<Partition>()
@@ -48,9 +50,9 @@ export class Witness {
   }
 
   async #read(partition: Partition): Promise<void> {
-    while (partition.isLeader && this.endOffset < partition.highWatermark) {
+    while (partition.isLeader && this.#readOffset < partition.highWatermark) {
       const outcome = await partition.read({
-        fetchOffset: this.endOffset,
+        fetchOffset: this.#readOffset,
         maxBytes: READ_BYTES,
         minOneBatch: true,
         view: 'uncommitted',
@@ -64,12 +66,13 @@ export class Witness {
   }
 
   #note(chunk: Buffer, at: number): void {
-    if (batchLastOffset(chunk, at) < this.endOffset) return
-    this.endOffset = batchLastOffset(chunk, at) + 1
+    if (batchLastOffset(chunk, at) < this.#readOffset) return
+    this.#readOffset = batchLastOffset(chunk, at) + 1
     const { history, nowMs } = this.#stage
     const attributes = batchAttributes(chunk, at)
     const producerId = batchProducerId(chunk, at)
     for (const record of records(chunk, at)) {
+      this.endOffset = record.offset + 1
       const open = this.#open.get(producerId) ?? []
       if (isControl(attributes)) {
         const state = record.key?.readInt16BE(2) === CONTROL_ABORT ? 'aborted' : 'committed'

@@ -6,6 +6,7 @@ import {
   AppendQueue,
   type AppendRefusal,
   DedupWindow,
+  IdMemory,
   type Partition,
   type PartitionConfig,
   type PartitionRead,
@@ -131,7 +132,7 @@ export class SimPartition {
     const rules = this.config.dedup
     if (rules === null) return null
     if (this.#dedup?.isBroken === false) return this.#dedup
-    this.#dedup = new DedupWindow(this.#env, this.asPartition, rules)
+    this.#dedup = new DedupWindow(this.#env, this.asPartition, rules, new IdMemory())
     return this.#dedup
   }
 

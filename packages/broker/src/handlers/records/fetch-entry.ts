@@ -24,6 +24,7 @@ export class FetchEntry implements PartitionSubscriber {
   currentLeaderEpoch = -1
   lastFetchedEpoch = -1
   logStartOffset = -1
+  compactedOffset = -1
   /** Null until it was found, and after it was removed. */
   partition: Partition | null = null
   /** Whether it is in the owner's list of entries to check. */
@@ -59,6 +60,7 @@ export class FetchEntry implements PartitionSubscriber {
     this.currentLeaderEpoch = asked.currentLeaderEpoch
     this.lastFetchedEpoch = asked.lastFetchedEpoch
     this.logStartOffset = asked.logStartOffset
+    this.compactedOffset = asked.compactedOffset
   }
 
   /** Whether it is no longer used. A read may still be running. */

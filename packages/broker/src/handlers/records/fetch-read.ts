@@ -2,8 +2,9 @@
 // keeps the result until it is released. Reads from memory complete at once. After a read from disk
 // the pass continues later, and looks up the remaining partitions again.
 
-import type { ReadOutcome, ReadResult } from '@weir/log'
+import type { Failed } from '@weir/log'
 import type { ErrorName, FetchRequest } from '@weir/protocol'
+import { type ConsumerRead, readForConsumer } from '../../partition/consumer-read.ts'
 import type { Partition } from '../../partition/partition.ts'
 import type { ReadView } from '../../partition/partition-types.ts'
 import type { RequestContext } from '../../server/request-context.ts'
@@ -27,12 +28,9 @@ export type EntryResult =
   | { readonly kind: 'diverged'; readonly epoch: number; readonly endOffset: number }
   /** The consumer should read from a nearer replica (KIP-392). */
   | { readonly kind: 'elsewhere'; readonly replicaId: number }
-  | ReadResult
+  | ConsumerRead
   /** Nothing was read, because the next batch was beyond the limit. */
   | { readonly kind: 'skipped' }
-
-/** The part of a second's quota that one response may take. */
-const QUOTA_SHARE = 0.2
 
 const SKIPPED = { kind: 'skipped' } as const
 
@@ -59,8 +57,7 @@ export function answerLimit(
   const limit = Math.min(request.maxBytes, services.settings.get('fetch.max.bytes'))
   if (services.quotas.isOff || replicaIdOf(request) >= 0) return limit
   // Small responses with short pauses rather than a large one with a long pause.
-  const rate = services.quotas.rateOf(context, 'consumer_byte_rate')
-  return Math.min(limit, Math.max(1, Math.floor(rate * QUOTA_SHARE)))
+  return Math.min(limit, services.quotas.responseLimitOf(context))
 }
 
 export class FetchRead {
@@ -69,6 +66,8 @@ export class FetchRead {
   readonly results: EntryResult[] = []
   /** The number of bytes read. */
   bytes = 0
+  /** The part of `bytes` that has no record, and is no reason to respond before max_wait_ms. */
+  emptyBytes = 0
   /** Set after an error or a divergence, which the client has to know at once. */
   mustAnswer = false
   readonly #services: Used
@@ -183,11 +182,12 @@ export class FetchRead {
   #take(entry: FetchEntry, result: EntryResult): void {
     let taken = result
     entry.foundBytes = result.kind === 'read' ? result.bytes : 0
-    if (result.kind === 'read' && result.bytes === 0 && this.#hasMore(entry)) {
+    if (result.kind === 'read' && result.bytes === 0 && this.#hasMore(entry, result)) {
       result.release()
       taken = SKIPPED
     } else if (result.kind === 'read' && result.bytes > 0) {
       this.bytes += result.bytes
+      if (result.hasNoRecords === true) this.emptyBytes += result.bytes
       this.#budgetBytes -= result.bytes
       if (this.#replicaId >= 0 && entry.partition?.throttlesFollower(this.#replicaId) === true) {
         this.#services.replicaManager.leaderQuota.record(result.bytes)
@@ -199,11 +199,13 @@ export class FetchRead {
     this.results.push(taken)
   }
 
-  #hasMore({ partition, fetchOffset }: FetchEntry): boolean {
-    return partition !== null && fetchOffset < partition.endOffsetOf(this.#view)
+  #hasMore({ partition, fetchOffset }: FetchEntry, { ends }: ConsumerRead): boolean {
+    if (partition === null) return false
+    if (ends === undefined) return fetchOffset < partition.endOffsetOf(this.#view)
+    return fetchOffset < (this.#view === 'committed' ? ends.lastStableOffset : ends.highWatermark)
   }
 
-  #readEntry(entry: FetchEntry): EntryResult | Promise<ReadOutcome> {
+  #readEntry(entry: FetchEntry): EntryResult | Promise<ConsumerRead | Failed> {
     if (!this.#isAllowed(entry)) return { kind: 'failed', error: 'TOPIC_AUTHORIZATION_FAILED' }
     const partition = this.#find(entry)
     if (partition === null) {
@@ -241,12 +243,13 @@ export class FetchRead {
     const maxBytes = Math.max(0, Math.min(entry.maxBytes, budgetBytes))
     // A read from disk takes time, so its maximum size counts from now on.
     this.#hold(this.bytes + maxBytes)
-    return partition.read({
+    const read = {
       fetchOffset: entry.fetchOffset,
       maxBytes,
       minOneBatch: isFirst,
       view: this.#view,
-    })
+    }
+    return this.#replicaId >= 0 ? partition.read(read) : readForConsumer(partition, read)
   }
 
   /** Asked for each read: permissions may change during a session. */
@@ -302,6 +305,7 @@ export class FetchRead {
       fetchOffset: entry.fetchOffset,
       logStartOffset: hasMovedStart ? partition.log.logStartOffset : entry.logStartOffset,
       brokerEpoch: this.#brokerEpoch,
+      compactedOffset: entry.compactedOffset,
     })
   }
 

@@ -30,6 +30,7 @@ type PartitionAnswer = {
   records: readonly Buffer[]
   divergingEpoch?: { epoch: number; endOffset: number }
   currentLeader?: LeaderHint
+  compactedOffset?: number
 }
 
 interface TopicAnswer {
@@ -64,6 +65,10 @@ export function buildFetchResponse(
         answer.currentLeader = leaderHint(services, topic, entry.partitionIndex)
         leaderIds.add(answer.currentLeader.leaderId)
       }
+    }
+    // Only followers of compacted topics send this offset.
+    if (entry.compactedOffset >= 0 && entry.partition !== null) {
+      answer.compactedOffset = entry.partition.compactedByAllOffset()
     }
     const isNews = noteAnswer(plan.session, entry, result, answer)
     if (!isNews && !plan.isFull) return
@@ -107,6 +112,7 @@ function answerOf(entry: FetchEntry, result: EntryResult): PartitionAnswer {
     preferredReadReplica: result.kind === 'elsewhere' ? result.replicaId : -1,
     records: result.kind === 'read' ? result.chunks : [],
   }
+  if (result.kind === 'read' && result.ends !== undefined) Object.assign(answer, result.ends)
   if (result.kind === 'diverged') {
     answer.divergingEpoch = { epoch: result.epoch, endOffset: result.endOffset }
   }

@@ -137,7 +137,7 @@ class FetchOperation implements EntryOwner {
   }
 
   #onRead(read: FetchRead): void {
-    if (read.mustAnswer || read.bytes >= this.#minBytes || this.#wait.isOver) {
+    if (read.mustAnswer || read.bytes - read.emptyBytes >= this.#minBytes || this.#wait.isOver) {
       this.#answerInTurn(read)
       return
     }

@@ -156,7 +156,7 @@ async function answer(
   const { log } = partition
   switch (timestamp) {
     case LATEST:
-      return found(index, partition.endOffsetOf(view), -1, log.latestEpoch)
+      return found(index, await partition.consumerEndOffset(view), -1, log.latestEpoch)
     case EARLIEST:
     case EARLIEST_LOCAL:
       return found(index, log.logStartOffset, -1, log.epochForOffset(log.logStartOffset))

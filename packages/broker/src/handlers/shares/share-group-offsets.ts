@@ -132,8 +132,9 @@ async function describePartition(
       startOffset < 0 || deliveryCompleteCount < 0
         ? null
         : await services.shares.endOffsets.of(topicId, partitionIndex)
-    const lag = endOffset === null ? -1 : endOffset - startOffset - deliveryCompleteCount
-    return { partitionIndex, startOffset, leaderEpoch, lag: Math.max(-1, lag), errorCode: 0 }
+    const lag =
+      endOffset === null ? -1 : Math.max(0, endOffset - startOffset - deliveryCompleteCount)
+    return { partitionIndex, startOffset, leaderEpoch, lag, errorCode: 0 }
   } catch (error) {
     return { ...NOTHING, partitionIndex, ...failureOf(coordinatorErrorOf(error)) }
   }

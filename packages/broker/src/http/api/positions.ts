@@ -76,7 +76,8 @@ async function positionIn(
   partition: Partition,
   { offset, thenMs }: PositionQuestion,
 ): Promise<Position> {
-  const { log, highWatermark: end } = partition
+  const { log } = partition
+  const end = await partition.consumerEndOffset()
   const start = log.logStartOffset
   const at = Math.max(start, offset ?? start)
   const found = at >= end ? NO_RECORD_LEFT : await cachedTimestamp(state.timestamps, partition, at)
