@@ -60,6 +60,10 @@ const INTRO = `# Limits
 Made by \`node scripts/generate-docs.mjs\` from the constants and settings in the code: do not edit.
 
 Each area lists its fixed limits and then the [settings](config.md) that are limits, with their defaults.
+
+Some limits are a share of the JavaScript heap, which \`NODE_OPTIONS=--max-old-space-size=MB\` sets. A request that
+would pass one is refused, and the node logs a warning with the limit in bytes. State that is already stored always
+loads, even if it exceeds the limit.
 `
 
 const TAGGED = /@limit\s+([\s\S]*?)\*\/\s*(?:(?:export )?const (\w+)(?:: number)? =\s+(.+))?/g
@@ -74,7 +78,7 @@ const UNLIMITED = ['2147483647', '9223372036854775807']
 function amount(value, unit) {
   const scale = Object.entries(SCALES[unit] ?? {}).find(([, size]) => value % size === 0)
   const [name, size] = value > 0 && scale !== undefined ? scale : [unit, 1]
-  return `${(value / size).toLocaleString('en-US')} ${name}`.trim()
+  return `${(value / size).toLocaleString('en-US')} ${name}`.replace(' %', '%').trim()
 }
 
 /** The paths of the source files, below packages/. */

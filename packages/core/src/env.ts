@@ -11,6 +11,8 @@ export interface Env {
   readonly net: Net
   readonly workers: Workers
   readonly log: Logger
+  /** The size to which the JavaScript heap may grow. Memory budgets are unlimited without it. */
+  readonly heapLimitBytes?: number
 }
 
 export interface Clock {

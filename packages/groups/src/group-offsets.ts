@@ -11,6 +11,7 @@ import {
   type OffsetDeleteResponse,
 } from '@weir/protocol'
 import type { PartitionCheck } from './consumer/member-check.ts'
+import { offsetBytes } from './memory-estimates.ts'
 import type { OffsetEntry, Offsets } from './offsets.ts'
 import type { CommittedOffset, GroupRecord } from './records.ts'
 import type { GroupsConfig, TopicsView } from './types.ts'
@@ -113,6 +114,20 @@ export class GroupOffsets {
       return { name: topic.name, topicId: topic.topicId, partitions }
     })
     return { throttleTimeMs: 0, topics }
+  }
+
+  /** The memory that these committed offsets would add. */
+  growthOf(records: readonly GroupRecord[]): number {
+    let bytes = 0
+    for (const record of records) {
+      if (record.kind !== 'offset-commit' || record.value === null) continue
+      const { groupId, topic, partitionIndex, value } = record
+      const known = this.#offsets.get(groupId, topic, partitionIndex)
+      if (known?.metadata === value.metadata) continue
+      const formerBytes = known === undefined ? 0 : offsetBytes(groupId, known.metadata)
+      bytes += Math.max(0, offsetBytes(groupId, value.metadata) - formerBytes)
+    }
+    return bytes
   }
 
   fetch(fetch: OffsetFetch): FetchedTopic[] {

@@ -31,6 +31,7 @@ import { MigratingMembers } from './consumer/migrating-members.ts'
 import { allowsUpgrade, upgradeDraft } from './consumer/migration.ts'
 import { knownAssignors } from './consumer/target.ts'
 import { describeClassicGroup, listGroups } from './describe.ts'
+import { type GroupBudgets, GroupMemory } from './group-memory.ts'
 import { GroupOffsets } from './group-offsets.ts'
 import type { Group } from './group-types.ts'
 import { OffsetRequests } from './offset-requests.ts'
@@ -63,8 +64,9 @@ export class GroupShard {
   readonly #config: GroupsConfig
   readonly #topics: TopicsView
   readonly #timers = new Timers()
-  readonly #groups = new Map<string, Group>()
-  readonly #offsets = new Offsets()
+  readonly #memory: GroupMemory
+  readonly #groups: Map<string, Group>
+  readonly #offsets: Offsets
   readonly #groupOffsets: GroupOffsets
   readonly #classic: ClassicGroups
   readonly #consumer: ConsumerGroups
@@ -74,12 +76,16 @@ export class GroupShard {
   readonly #upkeep: Upkeep
   readonly #replayTarget: ReplayTarget
 
-  constructor(random: Random, config: GroupsConfig, topics: TopicsView) {
+  constructor(random: Random, config: GroupsConfig, topics: TopicsView, budgets?: GroupBudgets) {
+    const memory = new GroupMemory(budgets)
+    this.#memory = memory
+    this.#groups = memory.groups
+    this.#offsets = new Offsets(memory.stored, memory.members)
     this.#config = config
     this.#topics = topics
     this.#groupOffsets = new GroupOffsets(config, topics, this.#offsets)
-    this.#classic = new ClassicGroups(random, config, this.#timers)
-    const parts = { random, config, topics }
+    this.#classic = new ClassicGroups(random, config, this.#timers, memory.members.budget)
+    const parts = { random, config, topics, memory }
     this.#consumer = new ConsumerGroups(parts, this.#timers, {
       find: groupId => {
         const group = this.#groups.get(groupId)
@@ -99,14 +105,14 @@ export class GroupShard {
       this.shares.groups.has(groupId),
     )
     this.offsets = new OffsetRequests({
-      groups: this.#groups,
+      memory,
       groupOffsets: this.#groupOffsets,
       classic: this.#classic,
       topics,
       isShare: groupId => this.shares.groups.has(groupId),
     })
     const isTaken = (groupId: string) => this.#groups.has(groupId)
-    this.shares = new ShareGroups(config, topics, this.#timers, isTaken)
+    this.shares = new ShareGroups(parts, this.#timers, isTaken)
     this.shareAdmin = new ShareAdmin(this.shares, topics, isTaken)
     this.#upkeep = new Upkeep(config, this.#timers, {
       groups: this.#groups,
@@ -131,6 +137,7 @@ export class GroupShard {
       return fail('INVALID_SESSION_TIMEOUT')
     }
     if (this.shares.groups.has(groupId)) return fail('INCONSISTENT_GROUP_PROTOCOL')
+    if (!this.#memory.admitsJoin(request, context)) return fail('GROUP_MAX_SIZE_REACHED')
     const known = this.#groups.get(groupId)
     if (known?.kind === 'classic') {
       return this.#classic.join({ requestId, request, context, group: known })
@@ -349,6 +356,12 @@ export class GroupShard {
    */
   replay(record: GroupRecord, nowMs: number, producerId: number = NO_PRODUCER_ID): void {
     this.#replayTarget.replay(record, nowMs, producerId)
+    this.#memory.replay(record)
+  }
+
+  /** Returns the shard's memory to the budgets. */
+  close(): void {
+    this.#memory.close()
   }
 
   replayTransactionEnd(producerId: number, isCommit: boolean): void {

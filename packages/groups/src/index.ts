@@ -1,4 +1,5 @@
 export { compilePattern } from './consumer/patterns.ts'
+export type { GroupBudgets } from './group-memory.ts'
 export type {
   FetchedGroup,
   FetchedTopic,

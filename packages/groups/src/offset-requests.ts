@@ -11,6 +11,7 @@ import {
 import type { ClassicGroups } from './classic/classic-groups.ts'
 import { type CommitCheck, fetchError } from './consumer/member-check.ts'
 import { ownerOf } from './describe.ts'
+import type { GroupMemory } from './group-memory.ts'
 import {
   commitRefused,
   type FetchedGroup,
@@ -19,6 +20,7 @@ import {
 } from './group-offsets.ts'
 import type { Group } from './group-types.ts'
 import { checkMemberCommit } from './member-commit.ts'
+import { groupBytes, pendingOffsetBytes } from './memory-estimates.ts'
 import { checkTransactionalCommit } from './transactional-commit.ts'
 import {
   type GroupEffects,
@@ -32,9 +34,11 @@ import {
 const COMMIT_GROUP_NOT_FOUND_VERSION = 9
 /** Uses the retention of offsets.retention.minutes. */
 const NO_RETENTION = -1
+/** @limit Groups | One offset commit: the group id, topic and metadata of each partition together | bytes | The commit fails with INVALID_COMMIT_OFFSET_SIZE. */
+const MAX_COMMIT_BYTES = 16 * 1024 * 1024
 
 export interface OffsetRequestParts {
-  readonly groups: ReadonlyMap<string, Group>
+  readonly memory: GroupMemory
   readonly groupOffsets: GroupOffsets
   readonly classic: ClassicGroups
   readonly topics: TopicsView
@@ -43,14 +47,16 @@ export interface OffsetRequestParts {
 }
 
 export class OffsetRequests {
+  readonly #memory: GroupMemory
   readonly #groups: ReadonlyMap<string, Group>
   readonly #groupOffsets: GroupOffsets
   readonly #classic: ClassicGroups
   readonly #topics: TopicsView
   readonly #isShare: (groupId: string) => boolean
 
-  constructor({ groups, groupOffsets, classic, topics, isShare }: OffsetRequestParts) {
-    this.#groups = groups
+  constructor({ memory, groupOffsets, classic, topics, isShare }: OffsetRequestParts) {
+    this.#memory = memory
+    this.#groups = memory.groups
     this.#groupOffsets = groupOffsets
     this.#classic = classic
     this.#topics = topics
@@ -69,6 +75,9 @@ export class OffsetRequests {
     const effects = noEffects()
     const { check } = allowed
     const response = this.#groupOffsets.commit(request, context.nowMs, effects.records, check)
+    if (!this.#admits(request.groupId, effects, 'direct')) {
+      return replyOnly(requestId, commitRefused(request.topics, 'INVALID_COMMIT_OFFSET_SIZE'))
+    }
     effects.replies.push({ requestId, response })
     const group = this.#groups.get(request.groupId)
     if (group?.kind === 'classic') {
@@ -101,8 +110,30 @@ export class OffsetRequests {
     const effects = noEffects()
     const commit = { ...request, retentionTimeMs: NO_RETENTION }
     const response = this.#groupOffsets.commit(commit, nowMs, effects.records, allowed.check)
+    if (!this.#admits(request.groupId, effects, 'pending')) {
+      return replyOnly(requestId, commitRefused(request.topics, 'INVALID_COMMIT_OFFSET_SIZE'))
+    }
     effects.replies.push({ requestId, response })
     return effects
+  }
+
+  /** Whether the commit is small enough, and there is room for what it adds. */
+  #admits(groupId: string, { records }: GroupEffects, kind: 'direct' | 'pending'): boolean {
+    let writtenBytes = 0
+    let pendingBytes = 0
+    for (const record of records) {
+      if (record.kind !== 'offset-commit' || record.value === null) continue
+      const { metadata } = record.value
+      writtenBytes += groupId.length + record.topic.length + metadata.length
+      if (kind === 'pending') pendingBytes += pendingOffsetBytes(groupId, record.topic, metadata)
+    }
+    if (writtenBytes > MAX_COMMIT_BYTES) return false
+    const newBytes = this.#groups.has(groupId) ? 0 : groupBytes(groupId)
+    const { stored, members } = this.#memory
+    return (
+      stored.budget.admits(newBytes + this.#groupOffsets.growthOf(records)) &&
+      members.budget.admits(pendingBytes)
+    )
   }
 
   #checkCommit(request: OffsetCommitRequest, apiVersion: number): CommitCheck {

@@ -9,6 +9,8 @@
 // Invariant: `#pendingCount` of a partition is the number of producers with a pending offset for
 // it.
 
+import { MemoryAccount } from '@weir/core'
+import { offsetBytes, offsetTopicBytes, pendingOffsetBytes } from './memory-estimates.ts'
 import type { CommittedOffset } from './records.ts'
 
 interface Stored {
@@ -48,6 +50,14 @@ export class Offsets {
   #nextOrder = 0
   /** The target of the last offset, which is usually that of the next one, too. */
   #last: { groupId: string; topic: string; partitions: Partitions } | null = null
+
+  readonly #account: MemoryAccount
+  readonly #pendingAccount: MemoryAccount
+
+  constructor(account = new MemoryAccount(), pendingAccount = new MemoryAccount()) {
+    this.#account = account
+    this.#pendingAccount = pendingAccount
+  }
 
   get(groupId: string, topic: string, partitionIndex: number): CommittedOffset | undefined {
     return this.#groups.get(groupId)?.get(topic)?.get(partitionIndex)?.value
@@ -112,9 +122,14 @@ export class Offsets {
     const topics = this.#groups.get(groupId)
     const partitions = topics?.get(topic)
     if (topics === undefined || partitions === undefined) return
+    const known = partitions.get(partitionIndex)
+    if (known !== undefined) this.#account.add(-offsetBytes(groupId, known.value.metadata))
     partitions.delete(partitionIndex)
-    if (partitions.size === 0) this.#last = null
-    if (partitions.size === 0) topics.delete(topic)
+    if (partitions.size === 0) {
+      this.#last = null
+      topics.delete(topic)
+      this.#account.add(-offsetTopicBytes(topic))
+    }
     if (topics.size === 0) this.#groups.delete(groupId)
   }
 
@@ -132,7 +147,12 @@ export class Offsets {
   #commit({ groupId, topic, partitionIndex }: PendingOffset, stored: Stored): void {
     const partitions = this.#partitionsOf(groupId, topic)
     const known = partitions.get(partitionIndex)
-    if (known === undefined || known.order < stored.order) partitions.set(partitionIndex, stored)
+    if (known !== undefined && known.order > stored.order) return
+    partitions.set(partitionIndex, stored)
+    const { metadata } = stored.value
+    if (known?.value.metadata === metadata) return
+    const formerBytes = known === undefined ? 0 : offsetBytes(groupId, known.value.metadata)
+    this.#account.add(offsetBytes(groupId, metadata) - formerBytes)
   }
 
   #partitionsOf(groupId: string, topic: string): Partitions {
@@ -147,6 +167,7 @@ export class Offsets {
     if (partitions === undefined) {
       partitions = new Map()
       topics.set(topic, partitions)
+      this.#account.add(offsetTopicBytes(topic))
     }
     this.#last = { groupId, topic, partitions }
     return partitions
@@ -159,11 +180,15 @@ export class Offsets {
       this.#pending.set(producerId, entries)
     }
     const key = entryKey(entry.groupId, entry.topic, entry.partitionIndex)
-    if (!entries.has(key)) this.#countPending(entry, 1)
+    const former = entries.get(key)
+    this.#countPending(entry, 1)
+    if (former !== undefined) this.#countPending(former, -1)
     entries.set(key, entry)
   }
 
   #countPending(entry: PendingOffset, change: 1 | -1): void {
+    const bytes = pendingOffsetBytes(entry.groupId, entry.topic, entry.value.metadata)
+    this.#pendingAccount.add(change * bytes)
     let counts = this.#pendingCount.get(entry.groupId)
     if (counts === undefined) {
       counts = new Map()

@@ -1,5 +1,7 @@
 // The interface between the runtime and its state machines, such as GroupShard.
 
+import type { MemoryBudget } from '@weir/core'
+
 export interface ShardReply {
   readonly requestId: number
   readonly response: unknown
@@ -23,6 +25,8 @@ export interface CoordinatorShard<R> {
   nextDeadlineMs(): number
   /** Handles the earliest deadline, if it has passed. */
   expire(nowMs: number): ShardEffects<R>
+  /** Called when the shard is dropped. */
+  close?(): void
 }
 
 export interface RecordBytes {
@@ -35,6 +39,8 @@ export interface ShardKind<R, S extends CoordinatorShard<R>> {
   /** The internal topic. */
   readonly topic: string
   newShard(): S
+  /** For shards that do not count their own memory: it is estimated from their records. */
+  readonly recordBudget?: MemoryBudget | undefined
   /** How long a response waits for its records to be committed. */
   readonly writeTimeoutMs: () => number
   encode(record: R): RecordBytes

@@ -2,7 +2,7 @@
 // on it. The hash of the key determines the partition of the internal topic, as in Kafka.
 
 import type { MetadataImage } from '@weir/controller'
-import type { Env } from '@weir/core'
+import type { Env, MemoryBudget } from '@weir/core'
 import { type ErrorName, KafkaError } from '@weir/protocol'
 import type { AutoTopicCreator } from '../controller-client/auto-topic-creator.ts'
 import type { TransactionMarker } from '../partition/transaction-marker.ts'
@@ -22,6 +22,8 @@ export interface ShardDirectoryParts {
   readonly replicaManager: ReplicaManager
   /** The number of partitions that the internal topic will have, if it does not exist yet. */
   readonly configuredPartitions: () => number
+  /** See `ShardKind.recordBudget`. */
+  readonly recordBudget?: MemoryBudget
 }
 
 /** The broker that coordinates a key, or why there is none at the moment. */
@@ -41,7 +43,7 @@ export class ShardDirectory<R, S extends CoordinatorShard<R>> {
     this.#env = env
     this.#topic = kind.topic
     this.#parts = parts
-    this.#runtime = new CoordinatorRuntime(env, kind)
+    this.#runtime = new CoordinatorRuntime(env, { ...kind, recordBudget: parts.recordBudget })
   }
 
   /** Milliseconds by which the wall clock is ahead of the time that the shards receive. */

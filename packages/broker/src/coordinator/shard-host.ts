@@ -12,7 +12,6 @@ import type { TransactionGuard } from '@weir/log'
 import {
   type ErrorName,
   KafkaError,
-  type NewRecord,
   RecordBatchBuilder,
   type RecordBatchOptions,
 } from '@weir/protocol'
@@ -21,8 +20,16 @@ import type { Partition } from '../partition/partition.ts'
 import type { PartitionListener } from '../partition/partition-types.ts'
 import type { TransactionMarker } from '../partition/transaction-marker.ts'
 import type { CoordinatorClock } from './coordinator-clock.ts'
-import type { CoordinatorShard, ShardEffects, ShardKind, ShardReply } from './coordinator-shard.ts'
+import { coordinatorError } from './coordinator-error.ts'
+import type {
+  CoordinatorShard,
+  RecordBytes,
+  ShardEffects,
+  ShardKind,
+  ShardReply,
+} from './coordinator-shard.ts'
 import { HeldReplies, type Waiting } from './held-replies.ts'
+import { RecordMemory } from './record-memory.ts'
 import { loadShard } from './shard-loader.ts'
 
 /** Larger decisions are split into several batches. */
@@ -66,6 +73,7 @@ export class ShardHost<R, S extends CoordinatorShard<R>> implements PartitionLis
   readonly #turns: LoadTurns
   readonly #onLost: () => void
   readonly #shard: S
+  readonly #memory: RecordMemory | null
   #state: HostState = 'loading'
   #nextRequestId = 1
   readonly #waiting = new Map<number, Waiting>()
@@ -99,6 +107,7 @@ export class ShardHost<R, S extends CoordinatorShard<R>> implements PartitionLis
     this.#turns = place.turns
     this.#onLost = place.onLost
     this.#shard = kind.newShard()
+    this.#memory = kind.recordBudget === undefined ? null : new RecordMemory(kind.recordBudget)
     this.#held = new HeldReplies(env, kind.writeTimeoutMs, waiting =>
       waiting.reject(failure('COORDINATOR_NOT_AVAILABLE', `${this.#name}: not replicated in time`)),
     )
@@ -132,6 +141,7 @@ export class ShardHost<R, S extends CoordinatorShard<R>> implements PartitionLis
         endOffset,
         nowMs,
         isWanted,
+        memory: this.#memory,
       })
       if (!isDone || this.#state !== 'loading') return
     } catch (error) {
@@ -165,7 +175,10 @@ export class ShardHost<R, S extends CoordinatorShard<R>> implements PartitionLis
       const requestId = this.#nextRequestId++
       const effects = decide(requestId, this.#shard, this.#clock.nowMs())
       this.#waiting.set(requestId, { resolve, reject })
-      if (options.isImmediate === true && effects.records.length === 0) {
+      if (this.#memory?.admits(effects.records.map(each => this.#kind.encode(each))) === false) {
+        const message = `${this.#name}: the coordinator has reached its memory limit`
+        this.#refuse([{ requestId }, ...effects.replies], failure('POLICY_VIOLATION', message))
+      } else if (options.isImmediate === true && effects.records.length === 0) {
         for (const reply of effects.replies) this.#respond(reply)
         effects.afterReplay?.()
         this.#armTimer()
@@ -228,8 +241,7 @@ export class ShardHost<R, S extends CoordinatorShard<R>> implements PartitionLis
     if (records.length > 0) {
       const refusal = this.#append(records, transaction)
       if (refusal !== null) {
-        for (const { requestId } of replies) this.#take(requestId)?.reject(refusal)
-        this.#armTimer()
+        this.#refuse(replies, refusal)
         return
       }
       const nowMs = this.#clock.nowMs()
@@ -242,6 +254,11 @@ export class ShardHost<R, S extends CoordinatorShard<R>> implements PartitionLis
       if (highWatermark >= this.#endOffset) this.#respond(reply)
       else this.#hold(reply)
     }
+    this.#armTimer()
+  }
+
+  #refuse(requests: readonly { readonly requestId: number }[], error: KafkaError): void {
+    for (const { requestId } of requests) this.#take(requestId)?.reject(error)
     this.#armTimer()
   }
 
@@ -271,10 +288,12 @@ export class ShardHost<R, S extends CoordinatorShard<R>> implements PartitionLis
     const guard = transaction?.guard ?? null
     let builder = new RecordBatchBuilder(options)
     let isFirst = true
+    const encoded: RecordBytes[] | null = this.#memory === null ? null : []
     for (let index = 0; index < records.length; index++) {
       const record = records[index]
       assert(record !== undefined, 'record missing in a coordinator shard')
-      const { key, value }: Pick<NewRecord, 'key' | 'value'> = this.#kind.encode(record)
+      const { key, value } = this.#kind.encode(record)
+      encoded?.push({ key, value })
       builder.append({ timestamp, key, value })
       if (index < records.length - 1 && builder.sizeInBytes < MAX_BATCH_BYTES) continue
       const outcome = partition.appendAsLeader(builder.build(), 'coordinator', timestamp, guard)
@@ -288,6 +307,7 @@ export class ShardHost<R, S extends CoordinatorShard<R>> implements PartitionLis
       isFirst = false
       builder = new RecordBatchBuilder(options)
     }
+    for (const each of encoded ?? []) this.#memory?.note(each)
     return null
   }
 
@@ -318,6 +338,8 @@ export class ShardHost<R, S extends CoordinatorShard<R>> implements PartitionLis
   close(): void {
     if (this.#state === 'closed') return
     this.#state = 'closed'
+    this.#shard.close?.()
+    this.#memory?.close()
     this.partition.watchers.removeListener(this)
     this.#timer?.cancel()
     this.#timer = null
@@ -367,24 +389,4 @@ export class ShardHost<R, S extends CoordinatorShard<R>> implements PartitionLis
 
 function failure(error: ErrorName, message: string): KafkaError {
   return new KafkaError(error, message)
-}
-
-/** Converts the error of a failed append to that of the coordinator, as in Kafka. */
-function coordinatorError(error: ErrorName): ErrorName {
-  switch (error) {
-    case 'UNKNOWN_TOPIC_OR_PARTITION':
-    case 'NOT_ENOUGH_REPLICAS':
-    case 'NOT_ENOUGH_REPLICAS_AFTER_APPEND':
-    case 'REQUEST_TIMED_OUT':
-      return 'COORDINATOR_NOT_AVAILABLE'
-    case 'NOT_LEADER_OR_FOLLOWER':
-    case 'KAFKA_STORAGE_ERROR':
-      return 'NOT_COORDINATOR'
-    case 'INVALID_PRODUCER_EPOCH':
-    case 'INVALID_TXN_STATE':
-    case 'TRANSACTION_COORDINATOR_FENCED':
-      return error
-    default:
-      return 'UNKNOWN_SERVER_ERROR'
-  }
 }

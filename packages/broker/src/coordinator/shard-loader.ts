@@ -14,6 +14,7 @@ import {
 import type { LoadTurns } from '../limits/load-turns.ts'
 import type { Partition } from '../partition/partition.ts'
 import type { CoordinatorShard, ShardKind } from './coordinator-shard.ts'
+import type { RecordMemory } from './record-memory.ts'
 
 const READ_BYTES = 256 * 1024
 /** The number of records between two checks of the clock, which take well below a millisecond. */
@@ -31,6 +32,7 @@ export interface LoadOptions {
   readonly nowMs: () => number
   /** Returns false when the load is no longer wanted; it stops at the next turn. */
   readonly isWanted: () => boolean
+  readonly memory: RecordMemory | null
 }
 
 /**
@@ -96,7 +98,7 @@ class BatchReplay<R, S extends CoordinatorShard<R>> {
    * Replays the batches of a chunk in as many turns as necessary. False if the load was cancelled.
    */
   async replayAll(bytes: Buffer): Promise<boolean> {
-    const { isWanted, nowMs } = this.#options
+    const { isWanted, nowMs, memory } = this.#options
     const shard = this.#shard
     if (!isWanted()) return false
     let turnMs = nowMs()
@@ -112,6 +114,7 @@ class BatchReplay<R, S extends CoordinatorShard<R>> {
           } else {
             const record = this.#kind.decode(key, value)
             if (record !== null) shard.replay(record, turnMs, offsetsOf)
+            memory?.note({ key, value })
           }
         }
         if (++this.#count % RECORDS_PER_LOOK !== 0 || !this.#turns.isOver) continue

@@ -4,7 +4,7 @@
 // Without any quota in the cluster a call costs one comparison.
 
 import type { Clock } from '@weir/core'
-import { type QuotaKey, type QuotaScope, type QuotaTable, RateBudget } from '@weir/security'
+import { hash, type QuotaKey, type QuotaScope, type QuotaTable, RateBudget } from '@weir/security'
 
 /** Every RequestContext is one. */
 export interface QuotaClient {
@@ -117,7 +117,7 @@ export class ClientQuotas {
     const found = this.#table.limitOf(key, user, clientId)
     if (found === null) return null
     const rate = found.value * (key === 'request_percentage' ? LOOP_MS_PER_PERCENT : 1)
-    const budget = this.#budget(budgetKey(key, found.scope, user, clientId), rate)
+    const budget = this.#budget(shortKey(budgetKey(key, found.scope, user, clientId)), rate)
     return { ratePerSecond: rate, budget }
   }
 
@@ -158,4 +158,11 @@ function budgetKey(key: QuotaKey, scope: QuotaScope, user: string, clientId: str
     default:
       return JSON.stringify([key, scope, clientId])
   }
+}
+
+const MAX_KEY_CHARS = 200
+
+/** A client id may have 32 KB, so a long key is kept as its SHA-256. */
+function shortKey(key: string): string {
+  return key.length <= MAX_KEY_CHARS ? key : hash('sha256', Buffer.from(key)).toString('base64')
 }

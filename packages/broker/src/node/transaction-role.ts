@@ -12,6 +12,7 @@ import { TransactionJoins } from '../coordinator/transactions/transaction-joins.
 import type { Services, TransactionServices } from '../handlers/services.ts'
 import { joinTransaction } from '../handlers/transactions/add-partitions-to-txn.ts'
 import { endTransaction } from '../handlers/transactions/write-txn-markers.ts'
+import { transactionBudget } from '../limits/heap-shares.ts'
 import type { NodeSettings } from '../metadata/node-settings.ts'
 import type { ProducerIds } from '../partition/producer-ids.ts'
 import type { ReplicaManager } from '../replication/replica-manager.ts'
@@ -51,7 +52,11 @@ export class TransactionRole {
         endTransaction(services(), topic, partitionIndex, marker),
       requests: new MarkerRequests(env, this.#markerCalls, this.#slowMarkerCalls),
     })
-    const coordinator = new TransactionCoordinator(env, { ...parts, markerWriter })
+    const coordinator = new TransactionCoordinator(env, {
+      ...parts,
+      markerWriter,
+      recordBudget: transactionBudget(env),
+    })
     const joins = new TransactionJoins(env, {
       nodeId,
       calls: this.#calls,

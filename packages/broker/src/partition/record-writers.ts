@@ -4,6 +4,8 @@
 // This is on the hot path: while one client writes to a partition, a batch costs a comparison. Only the first
 // batch after one of another client is noted, in a ring of a fixed size.
 
+import { shortText } from '@weir/core'
+
 /** The part of a request that says who sent it. */
 interface Sender {
   readonly clientId: string | null
@@ -113,10 +115,10 @@ export class RecordWriters {
     const number = ++this.#writerCount
     this.#numbers.set(id, number)
     this.#writers.set(number, {
-      clientId: clientId ?? '',
+      clientId: shortText(clientId ?? ''),
       user: principal.name,
       host: remoteAddress,
-      software: `${clientSoftwareName} ${clientSoftwareVersion}`.trim(),
+      software: shortText(`${clientSoftwareName} ${clientSoftwareVersion}`.trim()),
     })
     if (this.#writers.size > MAX_WRITERS) forgetFirst(this.#writers)
     if (this.#numbers.size > MAX_WRITERS) forgetFirst(this.#numbers)

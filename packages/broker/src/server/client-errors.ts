@@ -2,11 +2,11 @@
 // operation, such as a moved leader, are left out. The number of clients is limited: the one without errors
 // for the longest time is dropped first.
 
+import { shortText } from '@weir/core'
 import { type ErrorName, errorCodes } from '@weir/protocol'
 
 const MAX_CLIENTS = 200
 const MAX_ERRORS = 10
-const MAX_TEXT = 300
 /** The errors that are noted of one response: more would hold up other clients. */
 export const MAX_NOTED_PER_RESPONSE = 100
 /** After so long without one, the count of an error starts again. */
@@ -76,9 +76,9 @@ export class ClientErrors {
     this.#note(client, 'CONNECTION_CLOSED', null, reason)
   }
 
-  #note(client: FailedClient, error: string, topic: string | null, message: string): void {
+  #note(client: FailedClient, error: string, name: string | null, message: string): void {
     const nowMs = this.#nowMs()
-    const clientId = (client.clientId ?? '').slice(0, MAX_TEXT)
+    const clientId = shortText(client.clientId ?? '')
     const { remoteAddress: host } = client
     const { name: user } = client.principal
     const key = JSON.stringify([clientId, user, host])
@@ -87,7 +87,8 @@ export class ClientErrors {
     this.#clients.set(key, known)
     const [oldest] = this.#clients.keys()
     if (this.#clients.size > MAX_CLIENTS && oldest !== undefined) this.#clients.delete(oldest)
-    const text = message.slice(0, MAX_TEXT)
+    const text = shortText(message)
+    const topic = name === null ? null : shortText(name)
     const { errors } = known
     const same = errors.find(each => each.error === error && each.topic === topic)
     if (same === undefined) {

@@ -1,5 +1,6 @@
 // The real environment that a process passes to its node.
 
+import { getHeapStatistics } from 'node:v8'
 import type { Env } from '../env.ts'
 import { nodeClock } from './node-clock.ts'
 import { NodeDisk } from './node-disk.ts'
@@ -28,5 +29,6 @@ export function createNodeEnv(options: NodeEnvOptions = {}): NodeEnv {
     net: new NodeNet(log),
     workers: new NodeWorkers(options.workerThreads),
     log,
+    heapLimitBytes: getHeapStatistics().heap_size_limit,
   }
 }

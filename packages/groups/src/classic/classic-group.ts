@@ -6,7 +6,8 @@
 // `#joinWaiters` counts the members whose `awaitingJoin` is set; `#support` counts, for each
 // protocol name, the members that list it.
 
-import { assert } from '@weir/core'
+import { assert, type MemoryAccount, textBytes } from '@weir/core'
+import { classicMemberBytes, pendingMemberBytes } from '../memory-estimates.ts'
 import type { GroupMetadata } from '../records.ts'
 import type { Timer } from '../timers.ts'
 import { ClassicMember, EMPTY_BYTES, type MemberProtocol, type Waiting } from './classic-member.ts'
@@ -29,12 +30,15 @@ const LEGAL_PREDECESSORS: ReadonlyMap<ClassicState, readonly ClassicState[]> = n
 
 export type MemberError = 'UNKNOWN_MEMBER_ID' | 'FENCED_INSTANCE_ID'
 
+interface Accounts {
+  readonly stored: MemoryAccount
+  readonly members: MemoryAccount
+}
+
 export class ClassicGroup {
   readonly kind = 'classic'
   readonly groupId: string
   generationId = 0
-  /** Null in a group that only stores offsets. Kept when the last member leaves. */
-  protocolType: string | null = null
   protocolName: string | null = null
   leaderId: string | null = null
   /** In the order of joining. */
@@ -56,9 +60,54 @@ export class ClassicGroup {
   #subscribedTopics: ReadonlySet<string> | null = null
   #joinWaiters = 0
   readonly #support = new Map<string, number>()
+  #protocolType: string | null = null
+  #accounts: Accounts | null = null
+  /** The estimated memory of the members, including the pending ones. */
+  #memberBytes = 0
 
   constructor(groupId: string) {
     this.groupId = groupId
+  }
+
+  /** Moves the group's memory to other accounts, or to none. */
+  countIn(accounts: Accounts | null): void {
+    const typeBytes = textBytes(this.#protocolType ?? '')
+    this.#accounts?.stored.add(-typeBytes)
+    this.#accounts?.members.add(-this.#memberBytes)
+    this.#accounts = accounts
+    accounts?.stored.add(typeBytes)
+    accounts?.members.add(this.#memberBytes)
+  }
+
+  #grow(bytes: number): void {
+    this.#memberBytes += bytes
+    this.#accounts?.members.add(bytes)
+  }
+
+  /** Renews the estimate of a member that was added, changed or removed. */
+  #count(member: ClassicMember, isPresent: boolean): void {
+    const bytes = isPresent ? classicMemberBytes(member) + member.assignment.length : 0
+    this.#grow(bytes - member.countedBytes)
+    member.countedBytes = bytes
+  }
+
+  /** Null in a group that only stores offsets. Kept when the last member leaves. */
+  get protocolType(): string | null {
+    return this.#protocolType
+  }
+
+  set protocolType(type: string | null) {
+    this.#accounts?.stored.add(textBytes(type ?? '') - textBytes(this.#protocolType ?? ''))
+    this.#protocolType = type
+  }
+
+  addPending(memberId: string, timer: Timer): void {
+    this.pendingJoin.set(memberId, timer)
+    this.#grow(pendingMemberBytes(memberId))
+  }
+
+  removePending(memberId: string): void {
+    if (this.pendingJoin.delete(memberId)) this.#grow(-pendingMemberBytes(memberId))
   }
 
   get state(): ClassicState {
@@ -120,6 +169,7 @@ export class ClassicGroup {
   addMember(member: ClassicMember): void {
     assert(!this.members.has(member.memberId), 'member added twice', { id: member.memberId })
     this.members.set(member.memberId, member)
+    this.#count(member, true)
     if (member.groupInstanceId !== null) {
       this.staticMembers.set(member.groupInstanceId, member.memberId)
     }
@@ -141,6 +191,7 @@ export class ClassicGroup {
       },
     )
     this.members.delete(memberId)
+    this.#count(member, false)
     this.#countSupport(member.protocols, -1)
     if (
       member.groupInstanceId !== null &&
@@ -162,6 +213,7 @@ export class ClassicGroup {
   setProtocols(member: ClassicMember, protocols: readonly MemberProtocol[]): void {
     this.#countSupport(member.protocols, -1)
     member.protocols = protocols
+    this.#count(member, true)
     this.#countSupport(protocols, 1)
   }
 
@@ -284,6 +336,7 @@ export class ClassicGroup {
     this.#previousState = this.#state
     this.#state = metadata.members.length === 0 ? 'Empty' : 'Stable'
     this.#subscribedTopics = subscribedTopicsOf(this)
+    for (const member of previous.values()) this.#count(member, false)
     return [...previous.values()]
   }
 

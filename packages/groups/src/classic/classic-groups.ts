@@ -1,7 +1,7 @@
 // Handles the requests of the classic protocol for existing groups: responds according to the state
 // of the group, or passes them on to `Rebalance`.
 
-import type { Random } from '@weir/core'
+import type { MemoryBudget, Random } from '@weir/core'
 import {
   type ErrorName,
   errorCode,
@@ -12,6 +12,7 @@ import {
   type SyncGroupRequest,
 } from '@weir/protocol'
 import { copyBytes } from '../copy-bytes.ts'
+import { classicMemberBytes } from '../memory-estimates.ts'
 import type { GroupMetadata } from '../records.ts'
 import type { Timers } from '../timers.ts'
 import {
@@ -52,8 +53,10 @@ export class ClassicGroups {
   readonly #config: GroupsConfig
   readonly #rebalance: Rebalance
   readonly #join: ClassicJoin
+  readonly #budget: MemoryBudget
 
-  constructor(random: Random, config: GroupsConfig, timers: Timers) {
+  constructor(random: Random, config: GroupsConfig, timers: Timers, budget: MemoryBudget) {
+    this.#budget = budget
     this.#config = config
     this.#rebalance = new Rebalance(config, timers)
     this.#join = new ClassicJoin(random, config, this.#rebalance)
@@ -81,6 +84,9 @@ export class ClassicGroups {
         this.#rebalance.removePendingSync(group, memberId)
         return replyOnly(requestId, synced(group, member.assignment))
       case 'CompletingRebalance': {
+        if (group.leaderId === memberId && !this.#budget.admits(assignmentGrowth(group, request))) {
+          return replyOnly(requestId, syncFailed('GROUP_MAX_SIZE_REACHED'))
+        }
         const effects = noEffects()
         this.#awaitSync(routed, member, effects)
         if (group.leaderId === memberId) this.#assign(routed, effects)
@@ -240,6 +246,16 @@ export class ClassicGroups {
     }
     if (group.members.size > this.#config.maxSize) this.#rebalance.prepare(group, nowMs, effects)
   }
+}
+
+/** The memory that the leader's assignments add to those that are counted for the group. */
+function assignmentGrowth(group: ClassicGroup, { assignments }: SyncGroupRequest): number {
+  let bytes = 0
+  for (const { assignment } of assignments) bytes += assignment.length
+  for (const member of group.members.values()) {
+    bytes -= member.countedBytes - classicMemberBytes(member)
+  }
+  return bytes
 }
 
 function syncError(

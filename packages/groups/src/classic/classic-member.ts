@@ -47,6 +47,8 @@ export class ClassicMember {
   awaitingJoin: Waiting | null = null
   awaitingSync: Waiting | null = null
   session: Timer | null = null
+  /** The estimate of its memory that its group has counted. */
+  countedBytes = 0
 
   constructor(options: MemberOptions) {
     this.memberId = options.memberId

@@ -159,10 +159,10 @@ export class Rebalance {
     nowMs: number,
   ): void {
     const timer = this.#timers.schedule(nowMs + sessionTimeoutMs, (expiredMs, effects) => {
-      group.pendingJoin.delete(memberId)
+      group.removePending(memberId)
       this.#pendingMemberGone(group, expiredMs, effects)
     })
-    group.pendingJoin.set(memberId, timer)
+    group.addPending(memberId, timer)
   }
 
   /** False if the id has not been assigned. */
@@ -170,7 +170,7 @@ export class Rebalance {
     const timer = group.pendingJoin.get(memberId)
     if (timer === undefined) return false
     this.#timers.cancel(timer)
-    group.pendingJoin.delete(memberId)
+    group.removePending(memberId)
     return true
   }
 

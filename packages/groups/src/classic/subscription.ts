@@ -31,6 +31,13 @@ const VERSION_BYTES = 2
 const COUNT_BYTES = 4
 const LENGTH_BYTES = 2
 
+/** The number of topics that a subscription announces; 0 if its bytes cannot hold them. */
+export function subscribedTopicCount(bytes: Buffer): number {
+  const rest = bytes.length - VERSION_BYTES - COUNT_BYTES
+  const count = rest < 0 ? 0 : bytes.readInt32BE(VERSION_BYTES)
+  return count < 0 || count * LENGTH_BYTES > rest ? 0 : count
+}
+
 /** The topic names in a subscription; null if the bytes are invalid. */
 export function subscribedTopics(bytes: Buffer): string[] | null {
   let at = VERSION_BYTES + COUNT_BYTES

@@ -7,6 +7,7 @@
 
 import { type Random, randomUuid } from '@weir/core'
 import type { ConsumerGroupHeartbeatRequest } from '@weir/protocol'
+import type { GroupMemory } from '../group-memory.ts'
 import { MemberTimers } from '../member-timers.ts'
 import type { Timers } from '../timers.ts'
 import {
@@ -61,12 +62,18 @@ export class ConsumerGroups {
   readonly memberTimers: MemberTimers<ConsumerGroup>
   readonly #topics: TopicsView
   readonly #timers: Timers
+  readonly #memory: GroupMemory
   #isMatching = false
   readonly #find: (groupId: string) => ConsumerGroup | null
   readonly #onDowngraded: (groupId: string, nowMs: number) => void
 
   constructor(
-    parts: { readonly random: Random; readonly config: GroupsConfig; readonly topics: TopicsView },
+    parts: {
+      readonly random: Random
+      readonly config: GroupsConfig
+      readonly topics: TopicsView
+      readonly memory: GroupMemory
+    },
     timers: Timers,
     shard: {
       readonly find: (groupId: string) => ConsumerGroup | null
@@ -76,6 +83,7 @@ export class ConsumerGroups {
     this.#random = parts.random
     this.#config = parts.config
     this.#topics = parts.topics
+    this.#memory = parts.memory
     this.#timers = timers
     this.memberTimers = new MemberTimers(
       groupId => parts.config.consumer.sessionTimeoutMs(groupId),
@@ -110,6 +118,8 @@ export class ConsumerGroups {
     const metadata = updatedMetadata(before.metadata, request, context)
     const reported = reportedPartitions(request)
     const { next, afterReplay } = this.step(draft, before, { metadata, reported }, context)
+    const lack = this.#memory.problemOf(groupId, draft)
+    if (lack !== null) return replyOnly(requestId, heartbeatFailed(lack))
     // A member that is one epoch behind did not receive the last response.
     const isBehind = request.memberEpoch !== before.current.memberEpoch
     const withAssignment =

@@ -17,6 +17,7 @@ import {
 import { copyProtocols } from '../classic/classic-member.ts'
 import { heartbeatAnswer, joinFailed, syncFailed } from '../classic/responses.ts'
 import { CONSUMER_PROTOCOL_TYPE } from '../classic/subscription.ts'
+import type { GroupMemory } from '../group-memory.ts'
 import {
   type GroupEffects,
   type GroupsConfig,
@@ -46,15 +47,22 @@ export class MigratingMembers {
   readonly #random: Random
   readonly #config: GroupsConfig
   readonly #topics: TopicsView
+  readonly #memory: GroupMemory
   readonly #consumer: ConsumerGroups
 
   constructor(
-    parts: { readonly random: Random; readonly config: GroupsConfig; readonly topics: TopicsView },
+    parts: {
+      readonly random: Random
+      readonly config: GroupsConfig
+      readonly topics: TopicsView
+      readonly memory: GroupMemory
+    },
     consumer: ConsumerGroups,
   ) {
     this.#random = parts.random
     this.#config = parts.config
     this.#topics = parts.topics
+    this.#memory = parts.memory
     this.#consumer = consumer
   }
 
@@ -98,6 +106,7 @@ export class MigratingMembers {
     const reported = ownedOf(subscription, this.#topics)
     const said = { metadata, reported }
     const { next, afterReplay } = this.#consumer.step(draft, before, said, context)
+    if (this.#memory.problemOf(group.groupId, draft) !== null) return fail('GROUP_MAX_SIZE_REACHED')
     // A static member may have replaced the last one of the new protocol.
     const downgraded = this.#consumer.maybeDowngrade(draft, context.nowMs)
     const response: JoinGroupResponse = {

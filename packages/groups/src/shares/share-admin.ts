@@ -146,6 +146,8 @@ export class ShareAdmin {
     }
     const draft = new ShareDraft(known ?? this.#shares.newGroup(groupId))
     draft.setGroupEpoch(draft.groupEpoch + 1, draft.metadataHash)
+    const problem = this.#shares.memory.problemOf(groupId, draft)
+    if (problem !== null) return replyOnly(requestId, { kind: 'failed', problem })
     const { groupEpoch: stateEpoch } = draft
     const reply: SharePartitionsReply = { kind: 'found', stateEpoch, partitions: [] }
     return { records: draft.records, replies: [{ requestId, response: reply }], afterReplay: null }

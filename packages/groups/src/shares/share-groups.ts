@@ -8,6 +8,7 @@ import { errorCode, type ShareGroupHeartbeatRequest } from '@weir/protocol'
 import { JOIN_EPOCH, LEAVE_EPOCH, sameNames } from '../consumer/consumer-member.ts'
 import { NO_PARTITIONS, samePartitions } from '../consumer/partitions.ts'
 import { hashOfNames } from '../consumer/subscribed-topics.ts'
+import type { GroupMemory } from '../group-memory.ts'
 import type { Timers } from '../timers.ts'
 import {
   type GroupEffects,
@@ -43,6 +44,11 @@ const FENCE_RETRY_MS = 1000
 const MAX_GONE_GROUPS = 10_000
 /** States that could not be made are tried again after this, by the next heartbeat. */
 const INITIALIZE_PAUSE_MS = 1000
+const GONE_KEY_BYTES = 64
+
+/** A short copy of the id's end. Groups that share it share their last epoch, which only has to be high enough. */
+const goneKey = (groupId: string): string =>
+  Buffer.from(groupId).subarray(-GONE_KEY_BYTES).toString('latin1')
 
 export class ShareGroups {
   readonly groups = new Map<string, ShareGroup>()
@@ -50,18 +56,23 @@ export class ShareGroups {
   readonly #goneEpochs = new Map<string, number>()
   readonly #config: GroupsConfig
   readonly #topics: TopicsView
+  readonly memory: GroupMemory
   readonly #timers: Timers
   /** Whether a group of another kind has the name. */
   readonly #isTaken: (groupId: string) => boolean
 
   constructor(
-    config: GroupsConfig,
-    topics: TopicsView,
+    {
+      config,
+      topics,
+      memory,
+    }: { readonly config: GroupsConfig; readonly topics: TopicsView; readonly memory: GroupMemory },
     timers: Timers,
     isTaken: (groupId: string) => boolean,
   ) {
     this.#config = config
     this.#topics = topics
+    this.memory = memory
     this.#timers = timers
     this.#isTaken = isTaken
   }
@@ -72,7 +83,7 @@ export class ShareGroups {
    */
   newGroup(groupId: string): ShareGroup {
     const group = new ShareGroup(groupId)
-    group.groupEpoch = this.#goneEpochs.get(groupId) ?? 0
+    group.groupEpoch = this.#goneEpochs.get(goneKey(groupId)) ?? 0
     return group
   }
 
@@ -105,7 +116,9 @@ export class ShareGroups {
     const group = known ?? this.newGroup(groupId)
     const problem = memberProblem(group, request, maxSize)
     if (problem !== null) return fail(problem)
-    return this.#advance(requestId, request, { group, context })
+    const effects = this.#advance(requestId, request, { group, context })
+    const lack = this.memory.problemOf(groupId, effects)
+    return lack === null ? effects : fail(lack)
   }
 
   #advance(
@@ -261,8 +274,10 @@ export class ShareGroups {
   }
 
   #noteGone({ groupId, groupEpoch }: ShareGroup): void {
-    this.#goneEpochs.delete(groupId)
-    this.#goneEpochs.set(groupId, groupEpoch)
+    const key = goneKey(groupId)
+    const epoch = Math.max(groupEpoch, this.#goneEpochs.get(key) ?? 0)
+    this.#goneEpochs.delete(key)
+    this.#goneEpochs.set(key, epoch)
     if (this.#goneEpochs.size <= MAX_GONE_GROUPS) return
     const [oldest = ''] = this.#goneEpochs.keys()
     this.#goneEpochs.delete(oldest)

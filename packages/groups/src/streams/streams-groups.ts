@@ -6,7 +6,9 @@
 
 import type { StreamsGroupHeartbeatRequest } from '@weir/protocol'
 import { JOIN_EPOCH, LEAVE_EPOCH, STATIC_LEAVE_EPOCH } from '../consumer/consumer-member.ts'
+import type { GroupMemory } from '../group-memory.ts'
 import { MemberTimers } from '../member-timers.ts'
+import { valueBytes } from '../memory-estimates.ts'
 import type { Timers } from '../timers.ts'
 import {
   type GroupEffects,
@@ -60,10 +62,15 @@ export class StreamsGroups {
   readonly #config: GroupsConfig
   readonly #topics: TopicsView
   readonly #timers: Timers
+  readonly #memory: GroupMemory
   readonly #find: (groupId: string) => StreamsGroup | null
 
   constructor(
-    parts: { readonly config: GroupsConfig; readonly topics: TopicsView },
+    parts: {
+      readonly config: GroupsConfig
+      readonly topics: TopicsView
+      readonly memory: GroupMemory
+    },
     timers: Timers,
     find: (groupId: string) => StreamsGroup | null,
   ) {
@@ -71,6 +78,7 @@ export class StreamsGroups {
     this.#config = config
     this.#topics = topics
     this.#timers = timers
+    this.#memory = parts.memory
     this.#find = find
     this.memberTimers = new MemberTimers(
       groupId => config.streams.ofGroup(groupId).sessionTimeoutMs,
@@ -111,6 +119,9 @@ export class StreamsGroups {
       { request, apiVersion, draft, isKnown, topics: this.#topics },
       { before, metadata, next, plan, settings, reported, delay, shutdownRequestedBy },
     )
+    const report = { memberId, bytes: valueBytes(prepared.offsets) }
+    const lack = this.#memory.problemOf(request.groupId, draft, report)
+    if (lack !== null) return replyOnly(requestId, streamsHeartbeatFailed(lack))
     const change = this.#topics.changeCount
     const afterReplay = () => {
       const group = this.#find(draft.group.groupId)
@@ -118,6 +129,7 @@ export class StreamsGroups {
       const { topology } = group
       if (topology !== null) group.memory.plan = { topology, change, plan }
       group.memory.taskOffsets.set(memberId, prepared.offsets)
+      this.#memory.countReport(group.groupId, report)
       group.memory.endpointEpoch = endpointEpoch
       group.memory.shutdownRequestedBy = shutdownRequestedBy
       if (mustAssign) group.memory.assignedMs = nowMs

@@ -4,6 +4,7 @@
 import type { MetadataDelta, MetadataImage } from '@weir/controller'
 import type { Env } from '@weir/core'
 import { decodeGroupRecord, encodeGroupRecord, type GroupRecord, GroupShard } from '@weir/groups'
+import { groupBudgets } from '../../limits/heap-shares.ts'
 import type { MetadataSubscriber } from '../../metadata/metadata-publisher.ts'
 import type { NodeSettings } from '../../metadata/node-settings.ts'
 import { ShardDirectory, type ShardDirectoryParts, type ShardRun } from '../shard-directory.ts'
@@ -27,9 +28,10 @@ export class GroupCoordinator implements MetadataSubscriber {
     const { settings, metadata } = parts
     this.#topics = new ClusterTopics(metadata)
     const config = groupsConfigOf(settings, metadata, () => this.shards.wallAheadMs)
+    const budgets = groupBudgets(env)
     const kind = {
       topic: OFFSETS_TOPIC,
-      newShard: () => new GroupShard(env.random, config, this.#topics),
+      newShard: () => new GroupShard(env.random, config, this.#topics, budgets),
       writeTimeoutMs: () => settings.get('offsets.commit.timeout.ms'),
       encode: encodeGroupRecord,
       decode: decodeGroupRecord,

@@ -5,6 +5,7 @@ import { CONFIG_RESOURCE, type MetadataDelta, type MetadataImage } from '@weir/c
 import type { Env } from '@weir/core'
 import type { ErrorName } from '@weir/protocol'
 import { type SharePartitionKey, sharePartitionText } from '@weir/shares'
+import { shareSessionBudget } from '../../limits/heap-shares.ts'
 import type { MetadataSubscriber } from '../../metadata/metadata-publisher.ts'
 import type { NodeSettings } from '../../metadata/node-settings.ts'
 import type { Partition } from '../../partition/partition.ts'
@@ -54,10 +55,14 @@ export class ShareDelivery implements LeadershipListener, MetadataSubscriber {
     this.#env = env
     this.#parts = parts
     this.deadLetters = parts.deadLetters
-    this.sessions = new ShareSessions(() => parts.settings.get('group.share.max.share.sessions'), {
-      maySurvive: session => this.#maySurvive(session),
-      onEnd: session => this.#onSessionEnd(session),
-    })
+    this.sessions = new ShareSessions(
+      () => parts.settings.get('group.share.max.share.sessions'),
+      {
+        maySurvive: session => this.#maySurvive(session),
+        onEnd: session => this.#onSessionEnd(session),
+      },
+      shareSessionBudget(env),
+    )
   }
 
   start(): void {

@@ -4,6 +4,7 @@
 //
 // Fetches and acknowledgements share one epoch, which increases with each request.
 
+import { MemoryAccount, MemoryBudget, shortText, textBytes } from '@weir/core'
 import type { ErrorName } from '@weir/protocol'
 
 export const FIRST_EPOCH = 0
@@ -11,6 +12,9 @@ export const FINAL_EPOCH = -1
 const MAX_EPOCH = 0x7fff_ffff
 const NO_CONNECTION = -1
 const MAX_NAMES = 10_000
+/** Estimates of memory. */
+const SESSION_BYTES = 600
+const PARTITION_BYTES = 200
 
 export interface SessionPartition {
   readonly topicId: string
@@ -34,11 +38,15 @@ export class ShareSession {
    * The partitions in the order in which they are read. Each fetch moves the first one to the end.
    */
   readonly partitions = new Map<string, SessionPartition>()
+  readonly memory: MemoryAccount
 
   constructor(
     member: { readonly groupId: string; readonly memberId: string; readonly owner: number },
     connectionId: number,
+    budget?: MemoryBudget,
   ) {
+    this.memory = new MemoryAccount(budget)
+    this.memory.add(sessionBytes(member))
     this.groupId = member.groupId
     this.memberId = member.memberId
     this.owner = member.owner
@@ -50,13 +58,18 @@ export class ShareSession {
     return this.connectionId === NO_CONNECTION && !this.isEnded
   }
 
-  add(partition: SessionPartition): void {
+  /** False if there is no memory for it. */
+  add(partition: SessionPartition): boolean {
     const key = `${partition.topicId}:${partition.partitionIndex}`
-    if (!this.partitions.has(key)) this.partitions.set(key, partition)
+    if (this.partitions.has(key)) return true
+    if (!this.memory.budget.admits(PARTITION_BYTES)) return false
+    this.memory.add(PARTITION_BYTES)
+    this.partitions.set(key, partition)
+    return true
   }
 
   remove({ topicId, partitionIndex }: SessionPartition): void {
-    this.partitions.delete(`${topicId}:${partitionIndex}`)
+    if (this.partitions.delete(`${topicId}:${partitionIndex}`)) this.memory.add(-PARTITION_BYTES)
   }
 
   /** Moves the first partition to the end, so that all get their turn. */
@@ -89,13 +102,15 @@ export interface ShareSessionEvents {
 export class ShareSessions {
   readonly #maxCount: () => number
   readonly #events: ShareSessionEvents
+  readonly #budget: MemoryBudget
   readonly #sessions = new Map<string, ShareSession>()
   readonly #countByGroup = new Map<string, number>()
   /** The last owners' names, for `weir queues explain`. */
   readonly #memberIds = new Map<number, string>()
   #nextOwner = 1
 
-  constructor(maxCount: () => number, events: ShareSessionEvents) {
+  constructor(maxCount: () => number, events: ShareSessionEvents, budget = new MemoryBudget()) {
+    this.#budget = budget
     this.#maxCount = maxCount
     this.#events = events
   }
@@ -116,14 +131,18 @@ export class ShareSessions {
   open({ groupId, memberId, connectionId }: SessionRequest): SessionChoice {
     const key = keyOf(groupId, memberId)
     const known = this.#sessions.get(key)
-    if (known === undefined && this.#sessions.size >= this.#maxCount()) {
+    const hasRoom = () =>
+      this.#sessions.size < this.#maxCount() &&
+      this.#budget.admits(sessionBytes({ groupId, memberId }))
+    if (known === undefined && !hasRoom()) {
       return { kind: 'failed', error: 'SHARE_SESSION_LIMIT_REACHED' }
     }
     // Its fetch may still wait, on a connection that nobody reads from.
     if (known !== undefined) known.isEnded = true
+    known?.memory.close()
     const owner = known?.owner ?? this.#nextOwner++
-    const session = new ShareSession({ groupId, memberId, owner }, connectionId)
-    this.#memberIds.set(owner, memberId)
+    const session = new ShareSession({ groupId, memberId, owner }, connectionId, this.#budget)
+    this.#memberIds.set(owner, shortText(memberId))
     if (this.#memberIds.size > MAX_NAMES) this.#memberIds.delete(owner - MAX_NAMES)
     this.#sessions.set(key, session)
     if (known === undefined) {
@@ -151,6 +170,7 @@ export class ShareSessions {
     if (this.#sessions.get(key) !== session) return
     this.#sessions.delete(key)
     session.isEnded = true
+    session.memory.close()
     const count = (this.#countByGroup.get(groupId) ?? 1) - 1
     if (count === 0) this.#countByGroup.delete(groupId)
     else this.#countByGroup.set(groupId, count)
@@ -168,4 +188,9 @@ export class ShareSessions {
 
 function keyOf(groupId: string, memberId: string): string {
   return `${memberId}:${groupId}`
+}
+
+/** The session and its key both hold the ids. */
+function sessionBytes(ids: { readonly groupId: string; readonly memberId: string }): number {
+  return SESSION_BYTES + 2 * (textBytes(ids.groupId) + textBytes(ids.memberId))
 }

@@ -68,7 +68,9 @@ function chooseSession(
   if (choice.kind === 'failed' || choice.isFinal) return choice
   const { session } = choice
   for (const { topicId, partitions } of topics) {
-    for (const { partitionIndex } of partitions) session.add({ topicId, partitionIndex })
+    if (partitions.every(({ partitionIndex }) => session.add({ topicId, partitionIndex }))) continue
+    delivery.sessions.end(session)
+    return { kind: 'failed', error: 'SHARE_SESSION_LIMIT_REACHED' }
   }
   for (const { topicId, partitions } of forgottenTopicsData) {
     for (const partitionIndex of partitions) session.remove({ topicId, partitionIndex })
