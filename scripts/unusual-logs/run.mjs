@@ -24,7 +24,10 @@ const IDLE_MS = 2000
 /** An idle client fetches about twice a second, and one that spins 15 times or more. */
 const MAX_IDLE_FETCHES = 12
 
-const { kit } = readOptions({ kit: { type: 'string', default: '../shared/conformance' } })
+const { kit, only } = readOptions({
+  kit: { type: 'string', default: '../shared/conformance' },
+  only: { type: 'string', default: '' },
+})
 const cache = process.env.WEIR_CONFORMANCE_CACHE ?? join(homedir(), '.cache', 'weir-conformance')
 const here = name => fileURLToPath(new URL(name, import.meta.url))
 const directory = mkdtempSync(join(tmpdir(), 'weir-unusual-logs-'))
@@ -117,7 +120,7 @@ const counts = { passed: 0, failed: 0 }
 try {
   const logs = await writeLogs(control.bootstrap, join(directory, 'data-1'))
   for (const [client, kinds, command] of CLIENTS) {
-    for (const kind of kinds) {
+    for (const kind of kinds.filter(each => `${client} ${each}`.includes(only))) {
       const failure = await read(client, kind, command, logs).catch(error => error.message)
       console.log(
         failure === undefined ? `ok   ${client} ${kind}` : `FAIL ${client} ${kind}: ${failure}`,

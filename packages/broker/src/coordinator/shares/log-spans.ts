@@ -8,6 +8,7 @@ import {
   batchLastOffset,
   batchPositions,
   batchProducerId,
+  batchRecordCount,
   batchSizeInBytes,
   isControl,
   isTransactional,
@@ -21,8 +22,8 @@ export interface BatchSpan extends LogSpan {
 }
 
 /**
- * The spans of a read. Markers and batches of aborted transactions cannot be delivered. The read
- * names the latter only with isolation level 'committed'.
+ * The spans of a read. Markers, empty batches and batches of aborted transactions cannot be
+ * delivered. The read names the latter only with isolation level 'committed'.
  */
 export function spansOf(read: ReadResult): BatchSpan[] {
   const spans: BatchSpan[] = []
@@ -38,7 +39,7 @@ export function spansOf(read: ReadResult): BatchSpan[] {
       spans.push({
         firstOffset,
         lastOffset: batchLastOffset(chunk, position),
-        isDeliverable: !isMarker && !isAborted,
+        isDeliverable: !isMarker && !isAborted && batchRecordCount(chunk, position) > 0,
         chunk,
         position,
         bytes: batchSizeInBytes(chunk, position),
