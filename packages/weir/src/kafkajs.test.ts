@@ -214,3 +214,23 @@ t.test(
 async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await new Promise(resolve => setTimeout(resolve, 10))
 }
+
+t.test('kafkajs sees nothing of two aborted transactions, one inside the other', async t => {
+  await withKafka(async kafka => {
+    const producers = ['outer', 'inner'].map(transactionalId => kafka.producer({ transactionalId }))
+    const transactions = []
+    for (const producer of producers) {
+      await producer.connect()
+      const transaction = await producer.transaction()
+      await transaction.send({ topic: 'nested', messages: [{ value: 'aborted' }] })
+      transactions.unshift(transaction)
+    }
+    for (const transaction of transactions) await transaction.abort()
+    const last = await producers[0]?.transaction()
+    await last?.send({ topic: 'nested', messages: [{ value: 'committed' }] })
+    await last?.commit()
+    for (const producer of producers) await producer.disconnect()
+    const [first] = await consumeInGroup(kafka, { groupId: 'g', topic: 'nested', count: 1 })
+    t.equal(first?.value, 'committed')
+  })
+})

@@ -108,7 +108,7 @@ function answerOf(entry: FetchEntry, result: EntryResult): PartitionAnswer {
     highWatermark: isKnown ? partition.highWatermark : -1,
     lastStableOffset: isKnown ? partition.log.lastStableOffset : -1,
     logStartOffset: isKnown ? partition.log.logStartOffset : -1,
-    abortedTransactions: result.kind === 'read' ? result.abortedTransactions : null,
+    abortedTransactions: result.kind === 'read' ? inOrder(result.abortedTransactions) : null,
     preferredReadReplica: result.kind === 'elsewhere' ? result.replicaId : -1,
     records: result.kind === 'read' ? result.chunks : [],
   }
@@ -117,6 +117,14 @@ function answerOf(entry: FetchEntry, result: EntryResult): PartitionAnswer {
     answer.divergingEpoch = { epoch: result.epoch, endOffset: result.endOffset }
   }
   return answer
+}
+
+/** The log lists them by their markers, but kafkajs relies on the order of their first offsets. */
+function inOrder(
+  aborted: PartitionAnswer['abortedTransactions'],
+): PartitionAnswer['abortedTransactions'] {
+  if (aborted === null || aborted.length < 2) return aborted
+  return aborted.toSorted((a, b) => a.firstOffset - b.firstOffset)
 }
 
 /**
