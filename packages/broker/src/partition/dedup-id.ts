@@ -61,7 +61,7 @@ export class RecordIds {
     this.hasTombstones ||= this.isTombstone && this.isRemembered
     // The ids of a value and of its tombstone differ in the lowest bit.
     hashes[OWN_ID] = ((hashes[OWN_ID] as number) & ~1) | Number(this.isTombstone)
-    hashes.copyWithin(OPPOSITE_ID, OWN_ID, OWN_ID + ID_WORDS)
+    for (let word = 1; word < ID_WORDS; word++) hashes[OPPOSITE_ID + word] = hashes[word] as number
     hashes[OPPOSITE_ID] = (hashes[OWN_ID] as number) ^ 1
     for (const { key, value } of headers) {
       if (!ORIGIN_HEADERS.has(key)) continue

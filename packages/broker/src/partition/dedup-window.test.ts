@@ -136,3 +136,19 @@ t.test('what is left of a compressed batch stays within max.message.bytes', asyn
   t.equal(await plane.sim.complete(storedCount(plane)), 3)
   t.ok(plane.partition('unique').log.sizeInBytes < 100_000)
 })
+
+t.test('a batch that is refused changes nothing in the window', async t => {
+  const plane = await DataPlane.open()
+  plane.createTopic('unique', 1, { dedup: { header: null, windowMs: WINDOW_MS } })
+  const send = async (baseSequence: number, ...pairs: [string, string | null][]) => {
+    const records = pairs.map(([key, value]) => ({ timestamp: 0, key, value }))
+    const batch = buildRecordBatch(records, { producerId: 1, producerEpoch: 0, baseSequence })
+    return (await plane.produce('unique', batch)).errorCode
+  }
+  await send(0, ['known', 'v'])
+  t.equal(await send(9, ['known', null], ['new', 'v']), errorCode('OUT_OF_ORDER_SEQUENCE_NUMBER'))
+  await send(1, ['known', 'v'])
+  t.equal(await plane.sim.complete(storedCount(plane)), 1)
+  await send(2, ['new', 'v'])
+  t.equal(await plane.sim.complete(storedCount(plane)), 2)
+})

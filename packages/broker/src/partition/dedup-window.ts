@@ -23,13 +23,13 @@ import {
 } from '@weir/protocol'
 import { batchWithRecords } from './batch-with-records.ts'
 import { OPPOSITE_ID, OWN_ID, RecordIds } from './dedup-id.ts'
-import { IdMemory, IdTable, MAX_PARTITION_IDS } from './id-table.ts'
+import { type IdMemory, IdTable, MAX_PARTITION_IDS } from './id-table.ts'
 import type { Partition } from './partition.ts'
 import type { PartitionListener } from './partition-types.ts'
 
 const READ_BYTES = 1024 * 1024
 /** @limit Topics | Records in one batch for a topic with `weir.dedup.by` | records | The batch is refused with MESSAGE_TOO_LARGE. */
-export const MAX_DEDUP_BATCH_RECORDS = 150_000
+export const MAX_DEDUP_BATCH_RECORDS = 100_000
 const WARN_INTERVAL_MS = 60_000
 
 export interface DedupRules {
@@ -49,8 +49,6 @@ export class DedupWindow implements PartitionListener {
   readonly #partition: Partition
   readonly #ids: RecordIds
   readonly #seen: IdTable
-  /** For the ids of one batch, which `MAX_DEDUP_BATCH_RECORDS` limits. */
-  readonly #batchMemory = new IdMemory(Number.POSITIVE_INFINITY)
   #warnedMs = Number.NEGATIVE_INFINITY
 
   constructor(env: Env, partition: Partition, rules: DedupRules, memory: IdMemory) {
@@ -107,10 +105,11 @@ export class DedupWindow implements PartitionListener {
   }
 
   #seeAll(chunk: Buffer, at: number, nowMs: number): void {
+    if (isControl(batchAttributes(chunk, at))) return
     // The clock of an earlier leader may have been ahead.
     const seenMs = Math.min(nowMs, batchMaxTimestamp(chunk, at))
     try {
-      this.#see(chunk, at, seenMs)
+      this.#see(chunk, at, { seenMs, oldMs: Number.POSITIVE_INFINITY })
     } catch (error) {
       // From before the topic had ids, when nobody looked into its batches.
       if (!(error instanceof RecordsError)) throw error
@@ -123,29 +122,12 @@ export class DedupWindow implements PartitionListener {
     }
   }
 
-  /** The batch with the records whose ids are new. `remember` has to be called once it is in the log. */
+  /** The batch with the records whose ids are new, which are known from now on. Call `settle` after its append. */
   withoutDuplicates(batch: Buffer, nowMs: number): Buffer {
     const oldMs = nowMs - this.rules.windowMs
     this.#seen.expire(oldMs)
-    if (isTransactional(batchAttributes(batch, 0))) return batch
-    const ids = this.#ids
-    // What the earlier records of this batch change: an id at `oldMs` counts as forgotten.
-    const changes = batchRecordCount(batch, 0) > 1 ? new IdTable(this.#batchMemory) : null
-    const payload = batchPayload(batch, 0, DEFAULT_DECOMPRESSION_LIMIT_BYTES)
-    const kept = new KeptRecords(payload)
-    const walker = new RecordWalker()
-    walker.reset(payload, 0, payload.length)
-    for (let start = 0; !walker.isAtEnd && walker.next(); start = walker.position) {
-      if (ids.read(walker, payload)) {
-        const changedMs = changes?.timeOf(ids.hashes, OWN_ID) ?? Number.NEGATIVE_INFINITY
-        const seenMs = changedMs >= oldMs ? changedMs : this.#seen.timeOf(ids.hashes, OWN_ID)
-        if (seenMs > oldMs) continue
-        if (ids.isRemembered) changes?.add(ids.hashes, OWN_ID, nowMs)
-        if (ids.isTombstone || ids.hasTombstones) changes?.add(ids.hashes, OPPOSITE_ID, oldMs)
-      }
-      kept.add(start, walker.position)
-    }
-    changes?.clear()
+    this.#seen.beginChanges()
+    const kept = this.#see(batch, 0, { seenMs: nowMs, oldMs })
     if (kept.count === batchRecordCount(batch, 0)) return batch
     return batchWithRecords(batch, 0, kept.pieces(), {
       count: kept.count,
@@ -153,27 +135,37 @@ export class DedupWindow implements PartitionListener {
     })
   }
 
-  /** Notes the records of a batch that was appended. */
-  remember(batch: Buffer, nowMs: number): void {
-    this.#see(batch, 0, nowMs)
+  /** Takes back what the last batch changed, unless it was appended. */
+  settle(isAppended: boolean): void {
+    this.#seen.endChanges(isAppended)
   }
 
-  #see(b: Buffer, at: number, seenMs: number): void {
-    const attributes = batchAttributes(b, at)
-    if (isControl(attributes)) return
+  /** Notes the records of a batch, apart from those whose ids were seen after `oldMs`. */
+  #see(
+    b: Buffer,
+    at: number,
+    { seenMs, oldMs }: { readonly seenMs: number; readonly oldMs: number },
+  ): KeptRecords {
+    const isPlain = !isTransactional(batchAttributes(b, at))
     const ids = this.#ids
+    const seen = this.#seen
     const payload = batchPayload(b, at, DEFAULT_DECOMPRESSION_LIMIT_BYTES)
+    const kept = new KeptRecords(payload)
     const walker = new RecordWalker()
     walker.reset(payload, 0, payload.length)
-    while (!walker.isAtEnd && walker.next()) {
-      if (!ids.read(walker, payload)) continue
-      // Also in a transaction: if it is aborted, a duplicate may be stored, but no record is lost.
-      if (ids.isTombstone || ids.hasTombstones) this.#seen.delete(ids.hashes, OPPOSITE_ID)
-      if (ids.isRemembered && !isTransactional(attributes)) {
-        this.#seen.add(ids.hashes, OWN_ID, seenMs)
+    for (let start = 0; !walker.isAtEnd && walker.next(); start = walker.position) {
+      if (ids.read(walker, payload)) {
+        if (isPlain && ids.isRemembered) {
+          if (seen.timeOf(ids.hashes, OWN_ID) > oldMs) continue
+          seen.add(ids.hashes, OWN_ID, seenMs)
+        }
+        // Also in a transaction: if it is aborted, a duplicate may be stored, but no record is lost.
+        if (ids.isTombstone || ids.hasTombstones) seen.delete(ids.hashes, OPPOSITE_ID)
       }
+      kept.add(start, walker.position)
     }
-    if (this.#seen.evictedCount > 0) this.#warnOfEvictions()
+    if (seen.evictedCount > 0) this.#warnOfEvictions()
+    return kept
   }
 
   #warnOfEvictions(): void {

@@ -63,6 +63,8 @@ export class IdTable {
   #buckets = new Int32Array(MIN_IDS).fill(NONE)
   #first = 0
   #count = 0
+  /** Since `beginChanges`: the words of each id that was added or deleted, and the time that it had before. */
+  #changes: number[] | null = null
 
   constructor(memory: IdMemory) {
     this.#memory = memory
@@ -92,7 +94,29 @@ export class IdTable {
 
   delete(ids: Int32Array, at: number): void {
     const slot = this.#find(ids, at)
+    const timeMs = slot === NONE ? Number.NEGATIVE_INFINITY : (this.#times[slot] as number)
+    for (let word = 0; word < ID_WORDS; word++) this.#changes?.push(ids[at + word] as number)
+    this.#changes?.push(timeMs)
     if (slot !== NONE) this.#unlink(slot)
+  }
+
+  beginChanges(): void {
+    this.#changes = []
+  }
+
+  /** Keeps or takes back what `add` and `delete` have done since `beginChanges`. Evicted ids stay forgotten. */
+  endChanges(isKept: boolean): void {
+    const changes = this.#changes ?? []
+    this.#changes = null
+    if (isKept) return
+    const id = new Int32Array(ID_WORDS)
+    for (let end = changes.length - 1; end > 0; end -= ID_WORDS + 1) {
+      for (let word = 0; word < ID_WORDS; word++)
+        id[word] = changes[end - ID_WORDS + word] as number
+      const timeMs = changes[end] as number
+      if (timeMs === Number.NEGATIVE_INFINITY) this.delete(id, 0)
+      else this.add(id, 0, timeMs)
+    }
   }
 
   /** Forgets the oldest ids up to the first one that was added after this time. */

@@ -25,6 +25,6 @@ export function appendProduced(
   }
   const fresh = dedup.withoutDuplicates(batch, nowMs)
   const outcome = partition.appendAsLeader(fresh, 'client', nowMs, guard)
-  if (outcome.kind === 'appended') dedup.remember(fresh, nowMs)
+  dedup.settle(outcome.kind === 'appended')
   return outcome
 }

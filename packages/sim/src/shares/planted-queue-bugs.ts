@@ -156,7 +156,7 @@ const QUEUE_BUGS: readonly PlantedClusterBug[] = [
     )()
   }),
   bug('deduplication', 'ids-forgotten', 'a second copy of a record is stored', () =>
-    patch(DedupWindow.prototype, 'remember', () => {}),
+    patch(DedupWindow.prototype, 'withoutDuplicates', batch => batch),
   ),
   bug('until consumed', 'deleted-ahead', 'records go before their group has passed them', () => {
     const { summarize } = ShareStateShard.prototype
