@@ -8,6 +8,7 @@
 import { AssertionError, type Env } from '@weir/core'
 import {
   batchAttributes,
+  batchRecordCount,
   codecOf,
   RECORD_BATCH_HEADER_BYTES,
   type ValidationOutcome,
@@ -27,9 +28,14 @@ export function isCompressed(records: Buffer): boolean {
 /** The weight of a compressed byte, relative to one that is only checked. */
 const COMPRESSED_COST = 2
 
-/** The part of a turn that the validation uses. */
-export function validationCost(records: Buffer): number {
-  return isCompressed(records) ? COMPRESSED_COST * records.length : records.length
+/** Looking up the id of a record takes as long as checking this many bytes. */
+const DEDUP_RECORD_COST = 200
+
+/** The part of a turn that the validation and the append use. */
+export function validationCost({ config }: Partition, records: Buffer): number {
+  const cost = isCompressed(records) ? COMPRESSED_COST * records.length : records.length
+  if (config.dedup === null || records.length < RECORD_BATCH_HEADER_BYTES) return cost
+  return cost + DEDUP_RECORD_COST * Math.max(0, batchRecordCount(records, 0))
 }
 
 /** The request that produced the batch. */
@@ -75,7 +81,7 @@ export class AppendQueue {
 
   async #run(): Promise<void> {
     for (let next = this.#queue.shift(); next !== undefined; next = this.#queue.shift()) {
-      const turn = this.#turns.take(validationCost(next.records))
+      const turn = this.#turns.take(validationCost(this.#partition, next.records))
       if (turn !== null) await turn
       await this.#validate(next)
     }

@@ -260,7 +260,7 @@ class ProduceOperation implements AckWaiter, Producer {
     const isLoading = dedup !== null && partition.dedup?.isLoaded === false
     const hasMoreChecks = schemaRules !== null || scheduleTo !== null
     const mustWait = partition.appendQueue.isBusy || hasMoreChecks || isLoading
-    if (!mustWait && this.#mayValidate(records)) {
+    if (!mustWait && this.#mayValidate(partition, records)) {
       const nowMs = this.#services.env.clock.nowMs()
       const outcome = validateProducedRecords(records, partition.validation, nowMs, checksum)
       if (outcome.kind !== 'deferred') {
@@ -272,13 +272,13 @@ class ProduceOperation implements AckWaiter, Producer {
   }
 
   /** In this turn, as far as the share of this request, and that of all with compressed records, goes. */
-  #mayValidate(records: Buffer): boolean {
+  #mayValidate(partition: Partition, records: Buffer): boolean {
     if (this.#atOnceBytes >= AT_ONCE_BYTES) return false
     this.#atOnceBytes += records.length
-    if (!isCompressed(records)) return true
+    if (!isCompressed(records) && partition.config.dedup === null) return true
     const { appendTurns } = this.#services.replicaManager
     if (appendTurns.isSpent) return false
-    appendTurns.use(validationCost(records))
+    appendTurns.use(validationCost(partition, records))
     return true
   }
 
