@@ -18,7 +18,7 @@ import { decodeTransactionIndex, encodeTransactionIndex } from '../producers/tra
 import type { Segment } from '../segment/segment.ts'
 import { OffsetIndex, TimeIndex } from '../segment/sparse-index.ts'
 import type { LogState } from './log-state.ts'
-import { scanToRebuild } from './producer-files.ts'
+import { scanForIndexes, scanToRebuild } from './producer-files.ts'
 
 const UNKNOWN_CRC = -1
 const MAX_REBUILDS = 10
@@ -79,7 +79,7 @@ export async function rebuildIndexes(state: LogState, segment: Segment): Promise
     baseOffset: segment.baseOffset,
   })
   const structureEpoch = state.structureEpoch
-  const built = await scanToRebuild(state, segment)
+  const built = await scanForIndexes(state, segment)
   if (structureEpoch !== state.structureEpoch || segment.isDeleted) return
   const fresh = new OffsetIndex(Buffer.from(built.offsetIndex), built.offsetIndex.length / 8)
   const freshTimes = new TimeIndex(Buffer.from(built.timeIndex), built.timeIndex.length / 12)

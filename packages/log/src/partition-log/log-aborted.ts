@@ -4,6 +4,7 @@
 // below the end.
 
 import type { AbortedTransaction } from '../log-types.ts'
+import type { AbortedEntry } from '../producers/transaction-index.ts'
 import { loadAborted } from './index-files.ts'
 import type { LogState } from './log-state.ts'
 
@@ -19,8 +20,9 @@ export function abortedInMemory(
     if (segment === undefined) return found
     if (segment.abortedCount === 0) continue
     if (segment.aborted === null) return null
-    for (const entry of segment.aborted) {
-      if (entry.lastOffset < fromOffset) continue
+    const { aborted } = segment
+    for (let at = firstEndingFrom(aborted, fromOffset); at < aborted.length; at++) {
+      const entry = aborted[at] as AbortedEntry
       if (entry.firstOffset < endOffset) {
         found.push({ producerId: entry.producerId, firstOffset: entry.firstOffset })
       }
@@ -28,6 +30,18 @@ export function abortedInMemory(
       if (entry.lastStableOffset >= endOffset) return found
     }
   }
+}
+
+/** The index of the first entry whose marker is at or above the offset. */
+function firstEndingFrom(aborted: readonly AbortedEntry[], offset: number): number {
+  let low = 0
+  let high = aborted.length
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if ((aborted[middle] as AbortedEntry).lastOffset < offset) low = middle + 1
+    else high = middle
+  }
+  return low
 }
 
 export async function abortedIn(

@@ -31,7 +31,8 @@ import { type EndMarker, endMarkerOf } from '../producers/control-batch.ts'
 import { MAX_RELATIVE_OFFSET, Segment } from '../segment/segment.ts'
 import { loadActiveIndexesSync } from './index-files.ts'
 import type { LogState } from './log-state.ts'
-import { encodeProducers, loadProducersSync } from './producer-files.ts'
+import { loadProducersSync } from './producer-files.ts'
+import { snapshotIfDue } from './snapshot-upkeep.ts'
 import { TailMemory } from './tail-memory.ts'
 
 /** Appends the whole batches in `records`. The log writes into the buffer, and keeps slices of it only for huge batches. */
@@ -307,7 +308,8 @@ export function roll(state: LogState, baseOffset: number, nowMs: number): void {
     // and may be about to repeat a batch.
     state.seals ??= []
     const { cutEpoch } = state
-    state.seals.push({ segment: closed, producers: encodeProducers(producers), cutEpoch })
+    const snapshot = snapshotIfDue(state, producers, closed)
+    state.seals.push({ segment: closed, producers: snapshot, cutEpoch })
   }
   state.segments.push(segment)
 }

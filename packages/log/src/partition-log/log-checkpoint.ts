@@ -2,7 +2,8 @@
 // of their index files, known damage, and the progress of the cleaner.
 //
 // Invariants: it is durable before a batch of a new epoch is written, so an epoch that it lacks
-// means damage; the segments in it are synced.
+// means damage; the segments in it are synced. It may lack the newest closed segments, which a
+// recovery then scans.
 
 import type { Disk } from '@weir/core'
 import { decodeCheckpoint, readCheckpoint, writeCheckpoint } from '../files/checkpoint-file.ts'
@@ -10,10 +11,16 @@ import { LOG_CHECKPOINT } from '../files/file-names.ts'
 import type { QuickReads } from '../files/quick-reads.ts'
 import type { DamagedRange } from '../log-types.ts'
 import type { EpochEntry } from '../segment/leader-epoch-cache.ts'
-import type { SegmentSummary } from '../segment/segment.ts'
+import type { Segment, SegmentSummary } from '../segment/segment.ts'
 import type { LogState } from './log-state.ts'
 
 export const LOG_CHECKPOINT_KIND = 'log'
+/** A checkpoint of this many segments takes one block of the disk, so it is always written. */
+const FEW_SEGMENTS = 16
+/** A longer one is written when it lacks one segment in this many. */
+const SEGMENTS_PER_UNLISTED = 8
+/** Or when the unlisted segments hold this many bytes for each segment, about 20 times its entry. */
+const UNLISTED_BYTES_PER_SEGMENT = 4096
 
 export interface LogCheckpoint {
   /** Protected by a checksum, unlike the one in partition.metadata. */
@@ -30,6 +37,8 @@ export function checkpointOf(state: LogState): LogCheckpoint {
   const closed = state.segments.filter(
     segment => segment !== state.activeSegment && segment.syncedBytes === segment.bytes,
   )
+  // The newest ones may be waiting for their index files, whose checksums belong in their entries.
+  while (closed.at(-1)?.hasDirtyIndexes === true) closed.pop()
   return {
     topicId: state.topicId,
     epochs: state.epochs.entries(),
@@ -39,6 +48,21 @@ export function checkpointOf(state: LogState): LogCheckpoint {
     segments: closed.map(segment => segment.summary()),
     damage: state.segments.flatMap(segment => segment.damage ?? []),
   }
+}
+
+/**
+ * Counts a segment that was closed, and writes the checkpoint if it lacks enough of them. The file
+ * lists all segments, so writing it for each one would make a segment cost more in a longer log.
+ */
+export async function listClosedSegment(state: LogState, segment: Segment): Promise<void> {
+  state.unlistedSegments++
+  state.unlistedBytes += segment.bytes
+  const count = state.floorSegment(segment.baseOffset) + 1
+  const isDue =
+    count <= FEW_SEGMENTS ||
+    state.unlistedSegments * SEGMENTS_PER_UNLISTED >= count ||
+    state.unlistedBytes >= count * UNLISTED_BYTES_PER_SEGMENT
+  if (isDue) await writeLogCheckpoint(state)
 }
 
 /**
@@ -64,6 +88,9 @@ async function writeNow(state: LogState): Promise<void> {
   const epoch = state.epochs.latestEpoch
   const { mayHaveGaps } = state
   await writeCheckpoint(state.context.env.disk, path, LOG_CHECKPOINT_KIND, content)
+  state.listedEndOffset = content.segments.at(-1)?.endOffset ?? 0
+  state.unlistedSegments = 0
+  state.unlistedBytes = 0
   if (epoch === state.epochs.latestEpoch && mayHaveGaps === state.mayHaveGaps) {
     state.isCheckpointDurable = true
   }

@@ -20,6 +20,7 @@ import {
 import type { Segment } from '../segment/segment.ts'
 import { writeLogCheckpoint } from './log-checkpoint.ts'
 import type { LogState } from './log-state.ts'
+import { snapshotBeforeDeletion } from './snapshot-upkeep.ts'
 
 const INDEX_SUFFIXES = [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX]
 
@@ -71,6 +72,7 @@ export async function removeBehindStart(
 ): Promise<void> {
   try {
     await writeLogCheckpoint(state)
+    await snapshotBeforeDeletion(state, segments)
     await removeSegments(state, segments)
   } catch (error) {
     if (!isOutOfSpace(error)) {

@@ -1,14 +1,15 @@
 // Completes a closed segment in the background: syncs its data, writes its indexes and the producer
-// snapshot, and updates the log's checkpoint.
+// snapshot, and updates the log's checkpoint. The last two are not due for every segment.
 //
 // Invariant: a closed segment enters the checkpoint only after its sync.
 
 import { DiskError, isOutOfSpace } from '@weir/core'
 import { writeIndexFiles } from './index-files.ts'
-import { writeLogCheckpoint } from './log-checkpoint.ts'
+import { listClosedSegment } from './log-checkpoint.ts'
 import type { LogState, SealJob } from './log-state.ts'
 import { startSync } from './log-sync.ts'
 import { writeProducers } from './producer-files.ts'
+import { noteSnapshot } from './snapshot-upkeep.ts'
 
 /** Starts the work for closed segments whose bytes are all written. */
 export function sealWritten(state: LogState): void {
@@ -30,17 +31,17 @@ async function seal(state: LogState, job: SealJob): Promise<void> {
     if (isOver(state, job)) return
     // The log was truncated meanwhile, and the segment closed again: the producer state belongs to
     // another end.
-    if (job.cutEpoch === state.cutEpoch) {
-      await writeProducers(state, segment.endOffset, job.producers)
-    }
+    const producers = job.cutEpoch === state.cutEpoch ? job.producers : null
+    if (producers !== null) await writeProducers(state, segment.endOffset, producers)
     await writeIndexFiles(state, segment)
     while (!isOver(state, job) && segment.syncedBytes < segment.bytes) {
       startSync(state)
       await state.nextChange()
     }
     if (isOver(state, job)) return
-    await writeLogCheckpoint(state)
+    await listClosedSegment(state, segment)
     context.indexes.touch(segment)
+    if (producers !== null) noteSnapshot(state, segment, producers)
   } catch (error) {
     if (!(error instanceof DiskError)) throw error
     // The files are caches, and the checkpoint is written again later: only a full disk is

@@ -11,6 +11,7 @@ import type { FileCache } from '../files/file-cache.ts'
 import { partitionDirectoryName } from '../files/file-names.ts'
 import type { LogConfig, LogListener } from '../log-types.ts'
 import type { ProducerState } from '../producers/producer-state.ts'
+import type { SnapshotPace } from '../producers/snapshot-pace.ts'
 import type { TransactionGuards } from '../producers/transaction-guards.ts'
 import type { IndexCache } from '../segment/index-cache.ts'
 import type { LeaderEpochCache } from '../segment/leader-epoch-cache.ts'
@@ -50,8 +51,8 @@ export type Refusal = 'offline' | 'closed' | 'disk full' | 'being truncated' | '
 
 export interface SealJob {
   readonly segment: Segment
-  /** The producer state at the end of the segment, encoded for its files. */
-  readonly producers: EncodedProducers
+  /** The producer state at the end of the segment, encoded for its files. Null if none is due. */
+  readonly producers: EncodedProducers | null
   readonly cutEpoch: number
 }
 
@@ -92,6 +93,10 @@ export class LogState {
   /** Null if not loaded; then `hasNoProducers` says whether there is a snapshot to load. */
   producers: ProducerState | null = null
   hasNoProducers = true
+  /** Null until a segment is closed. */
+  snapshotPace: SnapshotPace | null = null
+  /** Set by a large snapshot at `untilOffset`. Old ones below `doneOffset` are thinned out already. */
+  thinning: { readonly untilOffset: number; doneOffset: number } | null = null
   /** Null until a transactional producer writes here. */
   guards: TransactionGuards | null = null
   /** The value in the snapshot, while the producer state is not loaded. */
@@ -107,6 +112,11 @@ export class LogState {
    */
   isCheckpointDurable: boolean
   checkpointWrite: Promise<void> | null = null
+  /** The end of the last segment in the checkpoint on disk; 0 if that is not known. */
+  listedEndOffset = 0
+  /** The closed segments that the checkpoint on disk lacks, and their bytes. */
+  unlistedSegments = 0
+  unlistedBytes = 0
   /** The cleaner has processed everything below this offset. */
   firstDirtyOffset: number
   /**

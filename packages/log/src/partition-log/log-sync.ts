@@ -89,7 +89,8 @@ export async function syncSegments(
 ): Promise<void> {
   const { disk } = state.context.env
   let needsDirectory = false
-  for (const segment of state.segments.slice(firstUnsynced(state))) {
+  const unsynced = state.segments.slice(firstUnsynced(state))
+  for (const segment of unsynced) {
     const bytes = segment.writtenBytes
     const isDue = bytes > segment.syncedBytes || segment === mustSync
     if (isDue && !segment.isDeleted) {
@@ -105,7 +106,7 @@ export async function syncSegments(
     if (!segment.isEntrySynced && bytes > 0) needsDirectory = true
   }
   if (!needsDirectory) return
-  const segments = state.segments.filter(segment => segment.writtenBytes > 0)
+  const segments = unsynced.filter(segment => segment.writtenBytes > 0)
   await disk.syncDir(state.directory)
   for (const segment of segments) segment.isEntrySynced = true
 }

@@ -56,10 +56,9 @@ export class MemoryLog {
   /** Oldest first. */
   get closedSegments(): ProducersAtOffset[] {
     const seals = this.#state.seals ?? []
-    return seals.map(({ segment, producers }) => ({
-      offset: segment.endOffset,
-      encoded: producers,
-    }))
+    return seals.flatMap(({ segment, producers }) =>
+      producers === null ? [] : [{ offset: segment.endOffset, encoded: producers }],
+    )
   }
 
   /**

@@ -109,9 +109,24 @@ async function rebuildAfterLoss(state: LogState): Promise<void> {
   if (state.refusal === 'being recovered') state.refusal = null
 }
 
+/** The offsets of the snapshots among the names of a directory, oldest first. */
+export function snapshotOffsets(names: readonly string[]): number[] {
+  return names
+    .map(each => offsetOfFile(each, SNAPSHOT_SUFFIX))
+    .filter(each => each !== null)
+    .sort((a, b) => a - b)
+}
+
 export interface FoundSnapshot {
   readonly offset: number
   readonly data: ProducerStateData
+}
+
+interface SnapshotBounds {
+  readonly atMostOffset: number
+  readonly startOffset: number
+  /** Null if the progress of the cleaner is not known. */
+  readonly cleaning: Pick<LogState, 'mayHaveGaps' | 'firstDirtyOffset'> | null
 }
 
 /**
@@ -122,13 +137,15 @@ export async function newestSnapshot(
   disk: Disk,
   directory: string,
   names: readonly string[],
-  bounds: { readonly atMostOffset: number; readonly startOffset: number },
+  bounds: SnapshotBounds,
 ): Promise<FoundSnapshot> {
-  const offsets = names
-    .map(each => offsetOfFile(each, SNAPSHOT_SUFFIX))
-    .filter(each => each !== null)
-    .filter(each => each <= bounds.atMostOffset && each >= bounds.startOffset)
-    .sort((a, b) => b - a)
+  // In the cleaned part, the marker of a transaction that is open in a snapshot may be gone, and the
+  // transaction would never end. The batches that remain there agree with each other.
+  const cleanedEnd = bounds.cleaning?.mayHaveGaps === true ? bounds.cleaning.firstDirtyOffset : 0
+  const atLeastOffset = Math.max(bounds.startOffset, cleanedEnd)
+  const offsets = snapshotOffsets(names)
+    .filter(each => each <= bounds.atMostOffset && each >= atLeastOffset)
+    .reverse()
   for (const offset of offsets) {
     const base = segmentPath(directory, offset)
     const snapshot = await readIfThere(disk, base + SNAPSHOT_SUFFIX)
@@ -138,11 +155,25 @@ export async function newestSnapshot(
   return { offset: bounds.startOffset, data: NO_PRODUCERS }
 }
 
-async function findSnapshot(state: LogState, atMostOffset: number): Promise<FoundSnapshot> {
+/**
+ * The state at `offset`, where the consecutive `segments` end: the newest snapshot among them, with
+ * the batches after it.
+ */
+export async function producersAfter(
+  state: LogState,
+  segments: readonly Segment[],
+  offset: number,
+): Promise<ProducerStateData> {
   const { disk } = state.context.env
-  const startOffset = state.segments[0]?.baseOffset ?? state.startOffset
+  const startOffset = segments[0]?.baseOffset ?? offset
   const names = await namesIn(disk, state.directory)
-  return await newestSnapshot(disk, state.directory, names, { atMostOffset, startOffset })
+  const bounds = { atMostOffset: offset, startOffset, cleaning: state }
+  let from = await newestSnapshot(disk, state.directory, names, bounds)
+  for (const segment of segments) {
+    if (segment.writtenBytes === 0 || segment.endOffset <= from.offset) continue
+    from = { offset: from.offset, data: (await scan(state, segment, from)).producers }
+  }
+  return from.data
 }
 
 /**
@@ -174,15 +205,7 @@ export async function removeStraySnapshots(state: LogState): Promise<void> {
 
 /** Rebuilds the state at the written end of the log, from the newest snapshot below it. */
 export async function rebuildProducers(state: LogState): Promise<void> {
-  const found = await findSnapshot(state, state.endOffset)
-  let data = found.data
-  for (let index = Math.max(0, state.floorSegment(found.offset)); ; index++) {
-    const segment = state.segments[index]
-    if (segment === undefined) break
-    if (segment.writtenBytes === 0) continue
-    const scanned = await scan(state, segment, { offset: found.offset, data })
-    data = scanned.producers
-  }
+  const data = await producersAfter(state, state.segments, state.endOffset)
   state.producers = new ProducerState(data)
   state.producers.highWatermarkMoved(state.highWatermark)
   state.hasNoProducers = state.producers.size === 0
@@ -209,14 +232,14 @@ export async function rebuildActive(state: LogState): Promise<void> {
 
 /** Rebuilds everything that is derived from one segment. */
 export async function scanToRebuild(state: LogState, segment: Segment): Promise<ScanOutput> {
-  let from = await findSnapshot(state, segment.baseOffset)
-  for (let index = Math.max(0, state.floorSegment(from.offset)); ; index++) {
-    const each = state.segments[index]
-    if (each === undefined || each === segment) break
-    const scanned = await scan(state, each, from)
-    from = { offset: from.offset, data: scanned.producers }
-  }
-  return scan(state, segment, from)
+  const offset = segment.baseOffset
+  const before = state.segments.filter(each => each.baseOffset < offset)
+  return scan(state, segment, { offset, data: await producersAfter(state, before, offset) })
+}
+
+/** Rebuilds the offset and time indexes, which do not depend on the segments before. */
+export function scanForIndexes(state: LogState, segment: Segment): Promise<ScanOutput> {
+  return scan(state, segment, { offset: Number.POSITIVE_INFINITY, data: NO_PRODUCERS })
 }
 
 function scan(state: LogState, segment: Segment, from: FoundSnapshot): Promise<ScanOutput> {

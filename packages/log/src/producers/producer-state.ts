@@ -23,6 +23,7 @@ import {
 import type { ActiveProducer, AppendOptions, LogErrorName, TransactionGuard } from '../log-types.ts'
 import type { EndMarker } from './control-batch.ts'
 import type { AbortedEntry } from './transaction-index.ts'
+import { type UndecidedTransaction, UnstableTransactions } from './unstable-transactions.ts'
 
 const KEPT_BATCHES = 5
 const NO_EPOCH = -1
@@ -64,20 +65,22 @@ const ACCEPTED: ProducerCheck = Object.freeze({ kind: 'accepted' })
 export interface ProducerStateData {
   readonly entries: ProducerEntry[]
   /** Transactions whose marker may not be below the high watermark yet. */
-  readonly undecided: { readonly firstOffset: number; readonly lastOffset: number }[]
+  readonly undecided: UndecidedTransaction[]
 }
 
 export class ProducerState {
   readonly #producers = new Map<number, ProducerEntry>()
-  #undecided: { readonly firstOffset: number; readonly lastOffset: number }[] = []
-  /** Cached, since every read needs the minimum and it rarely changes; -1 means unknown. */
-  #firstOpenOffset = Number.POSITIVE_INFINITY
+  /** Null until the first transaction, since most partitions never have one. */
+  #unstable: UnstableTransactions | null = null
 
   constructor(data?: ProducerStateData) {
     if (data === undefined) return
-    for (const entry of data.entries) this.#producers.set(entry.producerId, entry)
-    this.#undecided = [...data.undecided]
-    this.#recomputeFirstOpen()
+    for (const entry of data.entries) {
+      const { producerId, transactionFirstOffset } = entry
+      this.#producers.set(producerId, entry)
+      if (transactionFirstOffset >= 0) this.#transactions().open(producerId, transactionFirstOffset)
+    }
+    for (const each of data.undecided) this.#transactions().addUndecided(each)
   }
 
   get size(): number {
@@ -85,7 +88,7 @@ export class ProducerState {
   }
 
   data(): ProducerStateData {
-    return { entries: [...this.#producers.values()], undecided: [...this.#undecided] }
+    return { entries: [...this.#producers.values()], undecided: this.#unstable?.undecided() ?? [] }
   }
 
   entries(): Iterable<ProducerEntry> {
@@ -94,22 +97,17 @@ export class ProducerState {
 
   /** Infinity if the markers of all transactions are below the high watermark. */
   get firstUnstableOffset(): number {
-    const undecided = this.#undecided[0]
-    if (undecided === undefined) return this.#firstOpenOffset
-    let first = this.#firstOpenOffset
-    for (const each of this.#undecided) first = Math.min(first, each.firstOffset)
-    return first
+    return this.#unstable?.firstOffset ?? Number.POSITIVE_INFINITY
   }
 
   /** First offset of the oldest open transaction; Infinity if there is none. */
   get firstOpenOffset(): number {
-    return this.#firstOpenOffset
+    return this.#unstable?.firstOpenOffset ?? Number.POSITIVE_INFINITY
   }
 
   /** Markers below this offset are final. */
   highWatermarkMoved(highWatermark: number): void {
-    if (this.#undecided.length === 0) return
-    this.#undecided = this.#undecided.filter(each => each.lastOffset >= highWatermark)
+    this.#unstable?.decideBelow(highWatermark)
   }
 
   /** Whether a batch with a producer id may be appended. Changes nothing. */
@@ -197,7 +195,7 @@ export class ProducerState {
     }
     if (isTransactional(attributes) && entry.transactionFirstOffset < 0) {
       entry.transactionFirstOffset = firstOffset
-      if (firstOffset < this.#firstOpenOffset) this.#firstOpenOffset = firstOffset
+      this.#transactions().open(producerId, firstOffset)
     }
     return null
   }
@@ -243,21 +241,15 @@ export class ProducerState {
       offset,
     })
     entry.transactionFirstOffset = -1
-    if (firstOffset === this.#firstOpenOffset) this.#recomputeFirstOpen()
-    // Markers are in offset order.
-    this.#undecided.push({ firstOffset, lastOffset: offset })
+    this.#transactions().end(entry.producerId, offset)
     if (marker.kind === 'commit') return null
-    const lastStableOffset = Math.min(this.#firstOpenOffset, offset + 1)
+    const lastStableOffset = Math.min(this.firstOpenOffset, offset + 1)
     return { producerId: entry.producerId, firstOffset, lastOffset: offset, lastStableOffset }
   }
 
-  #recomputeFirstOpen(): void {
-    let first = Number.POSITIVE_INFINITY
-    for (const entry of this.#producers.values()) {
-      const offset = entry.transactionFirstOffset
-      if (offset >= 0 && offset < first) first = offset
-    }
-    this.#firstOpenOffset = first
+  #transactions(): UnstableTransactions {
+    this.#unstable ??= new UnstableTransactions()
+    return this.#unstable
   }
 }
 

@@ -26,7 +26,7 @@ const COPY_BYTES = 1024 * 1024
 export interface RecoveryPlace {
   readonly directory: string
   /** The names in the directory. */
-  readonly names: readonly string[]
+  readonly names: ReadonlySet<string>
   readonly quick: QuickReads
 }
 
@@ -84,7 +84,7 @@ function pathOf({ directory }: RecoveryPlace, { segment, suffix }: IndexFile): s
 }
 
 function isThere({ names }: RecoveryPlace, { segment, suffix }: IndexFile): boolean {
-  return names.includes(segmentPath('', segment.baseOffset).slice(1) + suffix)
+  return names.has(segmentPath('', segment.baseOffset).slice(1) + suffix)
 }
 
 /** Truncates the file where the segment ends. */

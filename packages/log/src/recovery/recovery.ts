@@ -37,12 +37,7 @@ import {
   scanWithCare,
 } from '../segment/segment-scan.ts'
 import { finishInterrupted } from './recovery-files.ts'
-import {
-  type RecoveryPlace,
-  syncSegment,
-  truncateSegment,
-  writeIndexes,
-} from './recovery-writes.ts'
+import { syncSegment, truncateSegment, writeIndexes } from './recovery-writes.ts'
 
 /** What the checkpoint of the data directory knows about the log. */
 export interface KnownOffsets {
@@ -183,10 +178,6 @@ class LogRecovery {
     }
   }
 
-  get #place(): RecoveryPlace {
-    return { directory: this.#request.directory, names: this.#names, quick: this.#quick }
-  }
-
   get #mayHaveGaps(): boolean {
     // Without a valid checkpoint nothing is known, so gaps are accepted.
     return this.#checkpoint === null ? true : this.#checkpoint.mayHaveGaps
@@ -224,6 +215,7 @@ class LogRecovery {
     const snapshot = await newestSnapshot(this.#disk, this.#request.directory, this.#names, {
       atMostOffset: bases[scanFrom] ?? startOffset,
       startOffset: bases[0] ?? 0,
+      cleaning: this.#checkpoint,
     })
     let producers = snapshot.data
     const walked: Walked[] = []
@@ -306,6 +298,8 @@ class LogRecovery {
       segments.push(this.#newSegment(startOffset))
     }
     const tails = new Map(walk.walked.map(each => [each.segment, each.scanned]))
+    const { directory } = this.#request
+    const place = { directory, names: new Set(this.#names), quick: this.#quick }
     await this.#dropEmptyTail(segments, recoveryPoint)
     for (const [index, segment] of segments.entries()) {
       const next = segments[index + 1]
@@ -317,12 +311,12 @@ class LogRecovery {
       } else if (isLast && scanned !== undefined && scanned.fileBytes > scanned.validBytes) {
         const bytes = scanned.fileBytes - scanned.validBytes
         this.#note(`truncated an incomplete tail: ${bytes} bytes after offset ${segment.endOffset}`)
-        if (this.#request.mayWrite) await truncateSegment(this.#disk, this.#place, segment)
+        if (this.#request.mayWrite) await truncateSegment(this.#disk, place, segment)
       }
       if (scanned === undefined || !this.#request.mayWrite) continue
-      await writeIndexes(this.#env, this.#place, segment, scanned)
+      await writeIndexes(this.#env, place, segment, scanned)
       // Everything that was found becomes durable, since it may be below the next recovery point.
-      await syncSegment(this.#env, this.#place, segment, this.#request.mustRewrite === true)
+      await syncSegment(this.#env, place, segment, this.#request.mustRewrite === true)
     }
     const last = segments[segments.length - 1]
     if (last === undefined) return { endOffset: 0 }

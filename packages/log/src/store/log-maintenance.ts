@@ -9,6 +9,7 @@ import { type CleaningStats, cleanableOf, cleanLog } from '../compaction/cleaner
 import { trimIdle } from '../partition-log/log-close.ts'
 import type { LogState } from '../partition-log/log-state.ts'
 import { applyRetention } from '../partition-log/retention.ts'
+import { planThinning, snapshotBeforeCleaning } from '../partition-log/snapshot-upkeep.ts'
 import type { LogDirectory } from './log-directory.ts'
 
 /** The interval of warnings about a full disk, which is tried again every few seconds. */
@@ -54,6 +55,8 @@ export class LogMaintenance {
   async #clean(directory: LogDirectory, state: LogState): Promise<CleaningStats | null> {
     let stats: CleaningStats | null = null
     await this.guard(directory, async () => {
+      await snapshotBeforeCleaning(state)
+      if (state.isGone) return
       stats = await cleanLog(state, {
         mapBytes: this.#options.cleanerMapBytes ?? DEFAULT_MAP_BYTES,
         bytesPerSecond: this.#options.cleanerBytesPerSecond ?? Number.POSITIVE_INFINITY,
@@ -102,7 +105,7 @@ export class LogMaintenance {
   async writeCheckpoints(): Promise<void> {
     for (const directory of this.#directories) {
       if (!directory.isOnline) continue
-      await this.guard(directory, () => directory.writeOffsetsIfMoved())
+      await this.guard(directory, () => saveOffsetsAndThinSnapshots(directory))
       for (const { state } of [...directory.logs.values()]) {
         if (state.tail === null && state.activeSegment.offsetIndex === null) continue
         await this.guard(directory, () => trimIdle(state))
@@ -134,6 +137,16 @@ export class LogMaintenance {
       },
     )
   }
+}
+
+async function saveOffsetsAndThinSnapshots(directory: LogDirectory): Promise<void> {
+  const thinnings: (() => Promise<void>)[] = []
+  for (const { state } of directory.logs.values()) {
+    const thin = planThinning(state)
+    if (thin !== null) thinnings.push(thin)
+  }
+  await directory.writeOffsetsIfMoved()
+  for (const thin of thinnings) if (directory.isOnline) await thin()
 }
 
 export function isDiskError(error: unknown): error is Error & { readonly code: string } {

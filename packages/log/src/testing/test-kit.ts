@@ -19,6 +19,8 @@ export const TOPIC_ID = 'dG9waWMtaWQtb2YtdGVzdA'
 export const DATA = '/data'
 /** 2026-01-01T00:00:00Z, the start of the simulated clock. */
 export const START_MS = 1_767_225_600_000
+/** Long enough for the background work to write the checkpoint of the data directory. */
+export const CHECKPOINT_MS = 5100
 
 export interface BatchOptions {
   readonly values?: readonly (string | null)[]
@@ -130,6 +132,23 @@ export function append(log: Log, records: Buffer, options: Partial<AppendOptions
 /** Runs the world until everything appended is written or refused. */
 export async function settle(world: World): Promise<void> {
   await world.sim.run({ forMs: 50 })
+}
+
+/** Counts the bytes that are written from now on to files other than segments. */
+export function countWrites(world: World): { bytes: number } {
+  const written = { bytes: 0 }
+  const { disk } = world.env
+  const open = disk.open.bind(disk)
+  disk.open = async (...request) => {
+    const file = await open(...request)
+    const write = file.write.bind(file)
+    file.write = (buffers, position) => {
+      for (const buffer of buffers) written.bytes += buffer.length
+      return write(buffers, position)
+    }
+    return file
+  }
+  return written
 }
 
 export interface SeenRecord {
