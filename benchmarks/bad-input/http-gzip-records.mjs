@@ -1,5 +1,6 @@
 import { Producer } from '../../packages/client/dist/index.js'
 import { ask, expect } from './lib/http.mjs'
+import { consume } from './lib/records.mjs'
 
 export const title = 'the console and v2 consumers read records of 60 MB and 12 MB, stored as gzip'
 
@@ -16,17 +17,6 @@ export async function prepare({ createTopic, cluster, url }) {
   }
   await ask(`${url}/topics`)
   await ask(`${url}/api/me`)
-}
-
-async function consume(url, topic, group) {
-  const body = '{"auto.offset.reset":"earliest"}'
-  const base = JSON.parse((await ask(`${url}/consumers/${group}`, { body })).text).base_uri
-  const partitions = [{ topic, partition: 0 }]
-  await ask(`${base}/assignments`, { body: JSON.stringify({ partitions }) })
-  for (;;) {
-    const response = await ask(`${base}/records`)
-    if (response.text !== '[]') return response
-  }
 }
 
 export async function run({ url }) {

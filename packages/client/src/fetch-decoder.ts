@@ -54,6 +54,8 @@ export interface DecodeLimits {
   readonly maxBytes: number
   /** A batch that is larger when it is decompressed causes MESSAGE_TOO_LARGE. */
   readonly maxBatchBytes: number
+  /** Further headers of a record are left out. */
+  readonly maxHeaders?: number
 }
 
 const MEMORY_PER_RECORD = 400
@@ -91,7 +93,7 @@ export function decodeFetched(
     const isAppendTime = isLogAppendTime(attributes)
     try {
       let payloadBytes = 0
-      for (const record of records(data, at, limits?.maxBatchBytes)) {
+      for (const record of records(data, at, limits?.maxBatchBytes, limits?.maxHeaders)) {
         if (record.offset < fetchOffset) continue
         if (limits !== null) {
           if (memoryBytes > limits.maxBytes)

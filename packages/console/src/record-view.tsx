@@ -83,6 +83,7 @@ export function RecordView(props: {
           </code>
         </div>
       ))}
+      {record.hasMoreHeaders && <p class="muted">The record has more headers than are shown.</p>}
       <Value value={value} onAll={() => load('?all=1')} />
       {isSending && <SendForm topic={topic} record={record} onClose={() => setSending(false)} />}
     </div>

@@ -22,6 +22,7 @@ export interface ShownRecord {
   readonly key: ShownBytes | null
   readonly value: ShownBytes | null
   readonly headers: readonly (readonly [string, ShownBytes | null])[]
+  readonly hasMoreHeaders?: true
 }
 
 export interface SilentNode {

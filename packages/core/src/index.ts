@@ -45,6 +45,7 @@ export type {
 } from './env.ts'
 export { DiskError, errorMessage, isOutOfSpace, NetError, OperatorError } from './errors.ts'
 export { FewAtOnce } from './few-at-once.ts'
+export { scaledToHeap } from './heap-limits.ts'
 export { hostBeforePort, isLoopback, isWildcard } from './host.ts'
 export { basicCredentials, type Credentials } from './http/basic.ts'
 export { FrontDoor, refusalText, type SiteRule } from './http/front-door.ts'

@@ -55,8 +55,8 @@ export class Gateway {
       },
       version,
     }
-    const schemas = new RecordSchemas(this.#topic, examiner, rights)
-    this.schemaBook = new SchemaBook(this.#topic, schemas, rights)
+    const schemas = new RecordSchemas(env, this.#topic, examiner, rights)
+    this.schemaBook = new SchemaBook(env, this.#topic, schemas, rights)
     const rest = {
       schemas,
       consumers: this.#consumers,

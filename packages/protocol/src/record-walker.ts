@@ -85,11 +85,11 @@ export class RecordWalker {
   }
 
   /** The headers of the current record. Only valid after `next()` returned true. */
-  headers(): RecordHeader[] {
+  headers(maxCount: number = this.headerCount): RecordHeader[] {
     const result: RecordHeader[] = []
     const behind = this.#at
     this.#at = this.headersAt
-    for (let index = 0; index < this.headerCount; index++) {
+    for (let index = 0; index < Math.min(maxCount, this.headerCount); index++) {
       const key = this.#slice(this.#varint())
       const value = this.#slice(this.#varint())
       result.push({ key: key === null ? '' : key.toString('utf8'), value })

@@ -47,11 +47,15 @@ export function batchPayload(b: Buffer, at: number, maxOutputBytes: number): Buf
   return decompress(codec, b.subarray(at + RECORD_BATCH_HEADER_BYTES, end), maxOutputBytes)
 }
 
-/** Iterates over the records of the batch at `at`. Throws RecordsError at damage. */
+/**
+ * Iterates over the records of the batch at `at`, each with its first `maxHeaders` headers. Throws RecordsError at
+ * damage.
+ */
 export function* records(
   b: Buffer,
   at: number,
   maxOutputBytes: number = DEFAULT_DECOMPRESSION_LIMIT_BYTES,
+  maxHeaders?: number,
 ): Generator<DecodedRecord, void, undefined> {
   const payload = batchPayload(b, at, maxOutputBytes)
   const count = batchRecordCount(b, at)
@@ -70,7 +74,7 @@ export function* records(
       timestamp: isAppendTime ? maxTimestamp : baseTimestamp + walker.timestampDelta,
       key: keyLength < 0 ? null : payload.subarray(keyAt, keyAt + keyLength),
       value: valueLength < 0 ? null : payload.subarray(valueAt, valueAt + valueLength),
-      headers: walker.headerCount === 0 ? [] : walker.headers(),
+      headers: walker.headerCount === 0 ? [] : walker.headers(maxHeaders),
     }
   }
   if (!walker.isAtEnd) throw new RecordsError('INVALID_RECORD', 'bytes after the last record')

@@ -1,5 +1,5 @@
 export { bytesOfBase64 } from './data/base64.ts'
-export { DataError, MAX_DATA_VALUES } from './data/data-error.ts'
+export { DataError, LEAST_DATA_VALUES, MAX_DATA_VALUES } from './data/data-error.ts'
 export { jsonValidator } from './data/json-validator.ts'
 export { formatTimestamp, parseTimestamp } from './data/proto-times.ts'
 export type { RecordCodec } from './data/record-codec.ts'

@@ -125,7 +125,10 @@ class AvroSchema implements Schema {
 
   codec(): RecordCodec {
     const root = this.#root
-    return { encode: value => writeAvro(root, value), decode: bytes => readAvro(root, bytes) }
+    return {
+      encode: value => writeAvro(root, value),
+      decode: (bytes, maxValues) => readAvro(root, bytes, maxValues),
+    }
   }
 }
 

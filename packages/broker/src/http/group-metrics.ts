@@ -8,15 +8,14 @@ import type { Sample, Samples } from '@weir/core/metrics'
 import type { FetchedGroup, FetchedTopic } from '@weir/groups'
 import {
   batchAttributes,
-  batchBaseTimestamp,
   batchLastOffset,
   isControl,
   type ListGroupsResponse,
   RECORD_BATCH_HEADER_BYTES,
-  records,
 } from '@weir/protocol'
 import type { Services } from '../handlers/services.ts'
 import type { Partition } from '../partition/partition.ts'
+import { firstTimestamp } from './first-timestamp.ts'
 
 const MAX_GROUPS = 1_000
 /** Groups that are looked at in one turn of the event loop. */
@@ -25,8 +24,6 @@ const GROUPS_PER_TURN = 50
 const MAX_READS = 500
 /** Batches that are looked into for one record that was not compacted away. */
 const MAX_BATCHES = 8
-/** In larger batches the first timestamp stands for all. */
-const MAX_WALKED_BYTES = 1_048_576
 const ALL_GROUPS = { statesFilter: [], typesFilter: [] }
 
 interface GroupTopicLag {
@@ -151,16 +148,6 @@ function countByState(states: readonly string[]): Sample[] {
   return [...counts].map(([state, value]) => ({ labels: [state], value }))
 }
 
-/** Null: the record has no time. Undefined: there is no record from the offset on in this batch. */
-function firstTimestamp(batch: Buffer, fromOffset: number): number | null | undefined {
-  const timestampOf = (timestampMs: number) => (timestampMs < 0 ? null : timestampMs)
-  if (batch.length > MAX_WALKED_BYTES) return timestampOf(batchBaseTimestamp(batch, 0))
-  for (const { offset, timestamp } of records(batch, 0)) {
-    if (offset >= fromOffset) return timestampOf(timestamp)
-  }
-  return undefined
-}
-
 /** Reads the first timestamp of batches, each at most once as long as it is asked for. */
 class TimestampReader {
   readonly seen = new Map<string, number>()
@@ -200,7 +187,7 @@ class TimestampReader {
         const isMarker = isControl(batchAttributes(batch, 0))
         const timestampMs = isMarker ? undefined : firstTimestamp(batch, fetchOffset)
         // Records that nobody has read may have been compacted away: then the next batch counts.
-        if (timestampMs !== undefined) return timestampMs
+        if (timestampMs !== undefined) return timestampMs < 0 ? null : timestampMs
         offset = batchLastOffset(batch, 0) + 1
       }
       return null

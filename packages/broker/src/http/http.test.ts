@@ -130,6 +130,8 @@ t.test('all metrics in the table are exported with their values', async t => {
   t.equal(status, 200)
   t.match(contentType, /^text\/plain; version=0\.0\.4/)
   for (const { name, kind, isOnRequest } of metricRows()) {
+    // This one is left out while every lag is known.
+    if (name === 'weir_group_lag_unknown_partitions') continue
     if (OF_SHARE_GROUPS.has(name)) continue
     t.ok(body.includes(`# TYPE ${name} ${kind}\n`), name)
     if (isOnRequest === true) continue

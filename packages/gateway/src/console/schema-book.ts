@@ -1,8 +1,10 @@
 // What the web console shows of schemas: subjects with their versions, and data of records as JSON. Users
 // see what the registry's own API would show them.
 
+import { type Env, HttpError, scaledToHeap } from '@weir/core'
 import { DataError, jsonPieces, SchemaError } from '@weir/schemas'
 import type { SubjectRights, Viewer } from '../access/subject-rights.ts'
+import { Slices } from '../http/json-slices.ts'
 import { configFor } from '../registry/effective-settings.ts'
 import type { RegistryState } from '../registry/registry-state.ts'
 import type { StoredSchema } from '../registry/registry-types.ts'
@@ -17,19 +19,22 @@ export interface EncodedData {
   readonly header: Buffer | null
 }
 
-/** @limit Console | JSON of a key or value that is decoded with its schema | characters | The record is shown without its schema. */
-export const MAX_DECODED_CHARS = 4 * 1024 * 1024
+/** @limit Console | JSON of a key or value that is decoded with its schema | characters | The record is shown without its schema. With a heap below 2 GiB the limit is lower, down to 4,194,304. */
+export const MAX_DECODED_CHARS = 64 * 1024 * 1024
+const LEAST_DECODED_CHARS = 4 * 1024 * 1024
 const PREFIX_BYTES = 5
 const GUID_MAGIC = 1
 const GUID_BYTES = 16
 const ALL_CONTEXTS = ':*:'
 
 export class SchemaBook {
+  readonly #env: Env
   readonly #topic: SchemaTopic
   readonly #schemas: RecordSchemas
   readonly #rights: SubjectRights
 
-  constructor(topic: SchemaTopic, schemas: RecordSchemas, rights: SubjectRights) {
+  constructor(env: Env, topic: SchemaTopic, schemas: RecordSchemas, rights: SubjectRights) {
+    this.#env = env
     this.#topic = topic
     this.#schemas = schemas
     this.#rights = rights
@@ -64,34 +69,63 @@ export class SchemaBook {
     }
   }
 
-  /** In the order of `data`; null for what names no schema that the viewer may see. */
-  async decode(viewer: Viewer, topic: string, data: readonly EncodedData[]) {
+  /**
+   * In the order of `data`; null for what names no schema that the viewer may see. A text that is longer than
+   * `shownChars` ends one character behind that.
+   */
+  async decode(
+    viewer: Viewer,
+    topic: string,
+    data: readonly EncodedData[],
+    shownChars = Number.POSITIVE_INFINITY,
+  ) {
     const named = data.map(namedIn)
     const isKnown = (state: RegistryState) =>
       named.every(each => each === null || each.find(state).length > 0)
     const state = await this.#topic.readFor(isKnown)
-    return named.map(each => {
+    const slices = new Slices(this.#env.clock)
+    const decodeOne = async (each: NamedSchema | null) => {
       const found = each?.find(state).filter(({ subject }) => this.#rights.sees(viewer, subject))
       const schema = found?.find(({ subject }) => subject.startsWith(`${topic}-`)) ?? found?.[0]
       if (each === null || schema === undefined) return null
+      if (slices.isOver) await slices.next()
       const { subject, version, schemaType: type } = schema
-      return { subject, version, type, ...this.#jsonOf(state, schema, each.payload) }
-    })
+      const json = await this.#jsonOf(state, schema, each.payload, { slices, shownChars })
+      return { subject, version, type, ...json }
+    }
+    const decoded: Awaited<ReturnType<typeof decodeOne>>[] = []
+    for (const each of named) decoded.push(await decodeOne(each))
+    return decoded
   }
 
-  #jsonOf(state: RegistryState, schema: StoredSchema, payload: Buffer) {
+  async #jsonOf(
+    state: RegistryState,
+    schema: StoredSchema,
+    payload: Buffer,
+    { slices, shownChars }: { readonly slices: Slices; readonly shownChars: number },
+  ) {
     try {
-      const value = this.#schemas.use(state, schema).codec.decode(payload)
+      const { type, codec, maxValues } = this.#schemas.use(state, schema)
+      if (type === 'JSON') await slices.measure(payload, { maxValues })
+      const maxChars = scaledToHeap(this.#env, LEAST_DECODED_CHARS, MAX_DECODED_CHARS)
       let text = ''
-      for (const piece of jsonPieces(value)) {
+      for (const piece of jsonPieces(codec.decode(payload, maxValues))) {
         text += piece
-        if (text.length > MAX_DECODED_CHARS)
-          throw new DataError('', `more than ${MAX_DECODED_CHARS} characters as JSON`)
+        if (text.length > shownChars) {
+          // A copy, because a slice would keep the whole text in memory.
+          return { text: Buffer.from(text.slice(0, shownChars + 1)).toString(), problem: null }
+        }
+        if (text.length > maxChars)
+          throw new DataError('', `more than ${maxChars} characters as JSON`)
+        if (slices.isOver) await slices.next()
       }
       return { text, problem: null }
     } catch (error) {
       const isKnown =
-        error instanceof DataError || error instanceof SchemaError || error instanceof RestError
+        error instanceof DataError ||
+        error instanceof SchemaError ||
+        error instanceof RestError ||
+        error instanceof HttpError
       if (!isKnown) throw error
       return { text: null, problem: error.message }
     }

@@ -1,10 +1,12 @@
 // The schemas of records in REST requests: found by id, by subject, or registered with the request.
 
+import { type Env, scaledToHeap } from '@weir/core'
 import {
   DataError,
   isArray,
   isObject,
   type JsonValue,
+  LEAST_DATA_VALUES,
   MAX_DATA_VALUES,
   parseSchema,
   type RecordCodec,
@@ -26,6 +28,8 @@ export interface UsedSchema {
   readonly id: number
   readonly type: SchemaType
   readonly codec: RecordCodec
+  /** The most values that this node encodes or decodes in one key or value. */
+  readonly maxValues: number
 }
 
 const INVALID_SCHEMA = [422, 42205] as const
@@ -37,8 +41,10 @@ export class RecordSchemas {
   readonly #examiner: Examiner
   readonly #rights: SubjectRights
   readonly #codecs = new WeakMap<StoredSchema, RecordCodec>()
+  readonly #maxValues: number
 
-  constructor(topic: SchemaTopic, examiner: Examiner, rights: SubjectRights) {
+  constructor(env: Env, topic: SchemaTopic, examiner: Examiner, rights: SubjectRights) {
+    this.#maxValues = scaledToHeap(env, LEAST_DATA_VALUES, MAX_DATA_VALUES)
     this.#topic = topic
     this.#examiner = examiner
     this.#rights = rights
@@ -99,7 +105,7 @@ export class RecordSchemas {
       codec = parseSchema(type, text, references).codec()
       this.#codecs.set(schema, codec)
     }
-    return { id: schema.id, type: schema.schemaType, codec }
+    return { id: schema.id, type: schema.schemaType, codec, maxValues: this.#maxValues }
   }
 }
 
@@ -121,9 +127,8 @@ function valuesLeft(value: JsonValue, left: number): number {
 }
 
 /** As serializers write it: 0, the id, and the data. Throws DataError. */
-export function encodeWith({ id, codec }: UsedSchema, value: JsonValue): Buffer {
-  if (valuesLeft(value, MAX_DATA_VALUES) < 0)
-    throw new DataError('', `more than ${MAX_DATA_VALUES} values`)
+export function encodeWith({ id, codec, maxValues }: UsedSchema, value: JsonValue): Buffer {
+  if (valuesLeft(value, maxValues) < 0) throw new DataError('', `more than ${maxValues} values`)
   const data = codec.encode(value)
   const bytes = Buffer.allocUnsafe(PREFIX_BYTES + data.length)
   bytes[0] = 0

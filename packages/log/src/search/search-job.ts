@@ -41,6 +41,10 @@ export interface SearchInput {
   readonly maxValueBytes: number
   /** Decompressed size of one batch at most; larger ones count as damaged. */
   readonly maxBatchBytes: number
+  /** Further headers of a record are neither searched nor returned. */
+  readonly maxHeaders?: number
+  /** The search gives up after decoding about this much, which counts as a damaged batch. */
+  readonly maxDecodedBytes?: number
   /** What is hidden from the user: see mask.ts. */
   readonly masks: readonly string[]
 }
@@ -57,6 +61,8 @@ export interface FoundRecord {
   readonly key: FoundBytes | null
   readonly value: FoundBytes | null
   readonly headers: readonly { readonly key: string; readonly value: FoundBytes | null }[]
+  /** The record has more headers than these. */
+  readonly hasMoreHeaders?: true
 }
 
 export interface SearchOutput {
@@ -138,6 +144,7 @@ class WindowSearch {
   #firstOffset: number | null = null
   #firstMs = -1
   #damagedBatches = 0
+  #decodedBytes = 0
 
   constructor(input: SearchInput) {
     this.#input = input
@@ -162,9 +169,14 @@ class WindowSearch {
       }
       if (baseOffset >= this.#input.beforeOffset) return null
       this.#searchBatch(at, size)
+      if (this.#hasGivenUp) return null
       at += size
     }
     return at
+  }
+
+  get #hasGivenUp(): boolean {
+    return this.#decodedBytes > (this.#input.maxDecodedBytes ?? Number.POSITIVE_INFINITY)
   }
 
   output(): SearchOutput {
@@ -174,7 +186,7 @@ class WindowSearch {
       hits: this.#hits.toReversed(),
       searchedFrom: isCut ? oldest.offset : (this.#firstOffset ?? this.#input.window.baseOffset),
       searchedFromMs: isCut ? oldest.timestamp : this.#firstMs,
-      damagedBatches: this.#damagedBatches,
+      damagedBatches: this.#damagedBatches + (this.#hasGivenUp ? 1 : 0),
     }
   }
 
@@ -186,11 +198,17 @@ class WindowSearch {
     const attributes = batchAttributes(bytes, at)
     if (isControl(attributes)) return
     if (codecOf(attributes) === 'none' && !this.#mayMatch(at, at + size)) return
+    const { maxBatchBytes, maxHeaders = Number.POSITIVE_INFINITY } = this.#input
     try {
-      for (const record of records(bytes, at, this.#input.maxBatchBytes)) this.#visit(record)
+      for (const record of records(bytes, at, maxBatchBytes, maxHeaders + 1)) {
+        this.#decodedBytes += decodedBytesOf(record, maxHeaders, maxBatchBytes)
+        if (this.#hasGivenUp) return
+        this.#visit(record)
+      }
     } catch (error) {
       if (!(error instanceof RecordsError)) throw error
       this.#damagedBatches++
+      this.#decodedBytes += maxBatchBytes
     }
   }
 
@@ -217,7 +235,7 @@ class WindowSearch {
     if (timestamp < fromMs || timestamp >= beforeMs) return
     const record = maskRecord(stored, masks)
     if (!matches(this.#filter, record)) return
-    const hit = foundRecord(record, maxValueBytes)
+    const hit = foundRecord(record, maxValueBytes, this.#input.maxHeaders)
     this.#hits.push(hit)
     this.#hitBytes += sizeOf(hit)
     const { maxHitBytes = Number.POSITIVE_INFINITY } = this.#input
@@ -228,24 +246,50 @@ class WindowSearch {
   }
 }
 
+/** The memory of a key, value or header beside its bytes. */
+const PART_OVERHEAD_BYTES = 100
+const LEAST_HEADER_BYTES = 1024 * 1024
+
+/** Headers that were left out may have filled the batch. */
+function decodedBytesOf(record: DecodedRecord, maxHeaders: number, maxBatchBytes: number): number {
+  if (record.headers.length > maxHeaders) return maxBatchBytes
+  let bytes = PART_OVERHEAD_BYTES + (record.key?.length ?? 0) + (record.value?.length ?? 0)
+  for (const { key, value } of record.headers)
+    bytes += PART_OVERHEAD_BYTES + key.length + (value?.length ?? 0)
+  return bytes
+}
+
 /** An estimate of the memory of a result. */
 function sizeOf({ key, value, headers }: FoundRecord): number {
-  const of = (bytes: FoundBytes | null) => 100 + (bytes?.start.length ?? 0)
+  const of = (bytes: FoundBytes | null) => PART_OVERHEAD_BYTES + (bytes?.start.length ?? 0)
   return headers.reduce((sum, each) => sum + each.key.length + of(each.value), of(key) + of(value))
 }
 
-export function foundRecord(record: DecodedRecord, maxValueBytes: number): FoundRecord {
+/** The headers together may have `maxValueBytes`, or 1 MiB if that is more. */
+export function foundRecord(
+  record: DecodedRecord,
+  maxValueBytes: number,
+  maxHeaders = Number.POSITIVE_INFINITY,
+): FoundRecord {
   const found = (bytes: Buffer | null): FoundBytes | null => {
     if (bytes === null) return null
     // A copy: a slice would take the whole window along to the other thread.
     const start = Uint8Array.prototype.slice.call(bytes, 0, maxValueBytes)
     return { start, byteLength: bytes.length }
   }
+  const headers: FoundRecord['headers'][number][] = []
+  let room = Math.max(maxValueBytes, LEAST_HEADER_BYTES)
+  for (const { key, value } of record.headers) {
+    room -= key.length + Math.min(value?.length ?? 0, maxValueBytes)
+    if (room < 0 || headers.length >= maxHeaders) break
+    headers.push({ key, value: found(value) })
+  }
   return {
     offset: record.offset,
     timestamp: record.timestamp,
     key: found(record.key),
     value: found(record.value),
-    headers: record.headers.map(({ key, value }) => ({ key, value: found(value) })),
+    headers,
+    ...(headers.length < record.headers.length ? { hasMoreHeaders: true } : {}),
   }
 }

@@ -18,7 +18,7 @@ import {
 } from '../json/json-text.ts'
 import { ByteReader } from './byte-reader.ts'
 import { ByteWriter } from './byte-writer.ts'
-import { below, checkValueCount, DataError, MAX_DATA_DEPTH } from './data-error.ts'
+import { below, checkValueCount, DataError, MAX_DATA_DEPTH, valueLimitOf } from './data-error.ts'
 import { doubleOf, integerOf, jsonOfDouble, jsonOfFloat } from './json-numbers.ts'
 
 const INT_MAX = 2n ** 31n - 1n
@@ -32,9 +32,9 @@ export function writeAvro(type: AvroType, value: JsonValue): Buffer {
 }
 
 /** Throws DataError. */
-export function readAvro(type: AvroType, bytes: Buffer): JsonValue {
+export function readAvro(type: AvroType, bytes: Buffer, maxValues?: number): JsonValue {
   const reader = new ByteReader(bytes)
-  const value = new AvroReader(reader).read(type, 0)
+  const value = new AvroReader(reader, valueLimitOf(bytes, maxValues)).read(type, 0)
   if (!reader.isAtEnd) throw new DataError('', `${reader.left} bytes behind the data`)
   return value
 }
@@ -215,16 +215,18 @@ export function shown(value: JsonValue): string {
 
 class AvroReader {
   readonly #reader: ByteReader
+  readonly #maxValues: number
   #values = 0
 
-  constructor(reader: ByteReader) {
+  constructor(reader: ByteReader, maxValues: number) {
+    this.#maxValues = maxValues
     this.#reader = reader
   }
 
   read(type: AvroType, depth: number): JsonValue {
     if (depth > MAX_DATA_DEPTH)
       throw new DataError('', `nested deeper than ${MAX_DATA_DEPTH} levels`)
-    checkValueCount(++this.#values)
+    checkValueCount(++this.#values, this.#maxValues)
     const reader = this.#reader
     switch (type.kind) {
       case 'primitive':

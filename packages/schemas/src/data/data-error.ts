@@ -16,10 +16,19 @@ export function below(path: string, part: string | number): string {
   return path === '' ? String(part) : `${path}/${part}`
 }
 
-/** @limit REST Proxy | Key or value that is encoded or decoded with a schema, also in the console | values | The record is refused, or shown without its schema. */
-export const MAX_DATA_VALUES = 100_000
+/** @limit REST Proxy | Key or value that is encoded or decoded with a schema, also in the console | values | The record is refused, or shown without its schema. On a node with a heap below 2 GiB the limit is lower, down to 100,000. */
+export const MAX_DATA_VALUES = 5_000_000
+/** Data of any size may have this many values. */
+export const LEAST_DATA_VALUES = 100_000
+/** @limit REST Proxy | Values that each byte of Avro or Protobuf data may stand for, if there are more than 100,000 | values | The record is refused, or shown without its schema. */
+export const MAX_VALUES_PER_BYTE = 32
 
-/** Throws DataError. A few bytes can stand for very many values, such as nulls and defaults. */
-export function checkValueCount(count: number): void {
-  if (count > MAX_DATA_VALUES) throw new DataError('', `more than ${MAX_DATA_VALUES} values`)
+/** A few bytes can stand for very many values, such as nulls and defaults. */
+export function valueLimitOf(bytes: Buffer, maxValues: number = MAX_DATA_VALUES): number {
+  return Math.min(maxValues, Math.max(LEAST_DATA_VALUES, bytes.length * MAX_VALUES_PER_BYTE))
+}
+
+/** Throws DataError. */
+export function checkValueCount(count: number, limit: number): void {
+  if (count > limit) throw new DataError('', `more than ${limit} values`)
 }

@@ -15,10 +15,10 @@ export function protoCodec(tables: ProtoTables): RecordCodec {
   const data = new ProtoData(tables)
   return {
     encode: value => Buffer.concat([Buffer.from([0]), data.write(tables.at(FIRST_MESSAGE), value)]),
-    decode(bytes) {
+    decode(bytes, maxValues) {
       const reader = new ByteReader(bytes)
       const path = readPath(reader)
-      return data.read(tables.at(path), reader.bytes(reader.left))
+      return data.read(tables.at(path), reader.bytes(reader.left), maxValues)
     },
   }
 }

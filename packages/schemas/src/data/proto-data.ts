@@ -12,7 +12,7 @@ import type { ProtoEnum } from '../protobuf/proto-types.ts'
 import { shown } from './avro-data.ts'
 import { ByteReader } from './byte-reader.ts'
 import { ByteWriter } from './byte-writer.ts'
-import { below, checkValueCount, DataError, MAX_DATA_DEPTH } from './data-error.ts'
+import { below, checkValueCount, DataError, MAX_DATA_DEPTH, valueLimitOf } from './data-error.ts'
 import { integerOf } from './json-numbers.ts'
 import { FIXED32, FIXED64, LENGTH, SCALAR_CODECS, VARINT } from './proto-scalars.ts'
 import type { FieldRow, FieldType, MessageTable, ProtoTables } from './proto-tables.ts'
@@ -44,6 +44,7 @@ export class ProtoData {
   readonly #tables: ProtoTables
   /** The values that the running `read` has made. */
   #values = 0
+  #maxValues = 0
 
   constructor(tables: ProtoTables) {
     this.#tables = tables
@@ -55,7 +56,8 @@ export class ProtoData {
   }
 
   /** Throws DataError. */
-  read(table: MessageTable, bytes: Buffer): JsonValue {
+  read(table: MessageTable, bytes: Buffer, maxValues?: number): JsonValue {
+    this.#maxValues = valueLimitOf(bytes, maxValues)
     return this.#readMessage(table, bytes, 0)
   }
 
@@ -129,7 +131,7 @@ export class ProtoData {
   #readMessage(table: MessageTable, bytes: Buffer, depth: number): JsonValue {
     if (depth > MAX_DATA_DEPTH) throw new DataError('', 'nested too deep')
     this.#values = (depth === 0 ? 0 : this.#values) + table.fields.length
-    checkValueCount(this.#values)
+    checkValueCount(this.#values, this.#maxValues)
     const reader = new ByteReader(bytes)
     const values = new Map<FieldRow, JsonValue>()
     while (!reader.isAtEnd) {
@@ -184,7 +186,7 @@ export class ProtoData {
   }
 
   #readOne(reader: ByteReader, type: FieldType, wireType: number, depth: number): JsonValue {
-    checkValueCount(++this.#values)
+    checkValueCount(++this.#values, this.#maxValues)
     if (type.kind === 'message') {
       if (wireType !== LENGTH) throw new DataError('', 'the data does not fit the schema')
       return this.#readMessage(

@@ -17,8 +17,7 @@ export class GatewayHost {
     subjects: async viewer => await (await this.open()).schemaBook.subjects(viewer),
     subject: async (viewer, subject, version) =>
       await (await this.open()).schemaBook.subject(viewer, subject, version),
-    decode: async (viewer, topic, data) =>
-      await (await this.open()).schemaBook.decode(viewer, topic, data),
+    decode: async (...question) => await (await this.open()).schemaBook.decode(...question),
   }
   readonly #version: string
   #node: WeirNode | null = null

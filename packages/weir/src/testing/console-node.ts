@@ -35,10 +35,18 @@ export function hitsOf(lines: readonly { readonly hits?: readonly any[] }[]): an
   return lines.flatMap(line => line.hits ?? [])
 }
 
-export async function startConsoleNode(assignments: readonly string[] = []): Promise<ConsoleNode> {
+export async function startConsoleNode(
+  assignments: readonly string[] = [],
+  heapLimitBytes: number = 2 ** 32,
+): Promise<ConsoleNode> {
   const real = createNodeEnv({ log: { level: 'silent' } })
   const disk = new MemoryDisk(() => real.clock.nowMs())
-  const env = { ...real, disk, workers: new InlineWorkers({ disk, clock: real.clock }) }
+  const env = {
+    ...real,
+    heapLimitBytes,
+    disk,
+    workers: new InlineWorkers({ disk, clock: real.clock }),
+  }
   const { settings } = loadSettings({
     assignments: [
       'listeners=PLAINTEXT://127.0.0.1:0',

@@ -68,6 +68,7 @@ export class ApiCall {
   /** What the journal says of it, if it changes anything. */
   noted: { readonly what: string; readonly undo: Undo | null } | null = null
   readonly #connection: RequestContext['connection']
+  #heldBytes = 0
   readonly #parts: ApiCallParts
 
   constructor(parts: ApiCallParts) {
@@ -97,9 +98,12 @@ export class ApiCall {
     return new ApiCall({ ...this.#parts, method: 'GET', path, query, body: async () => ({}) })
   }
 
-  /** Waits for room in the memory budget of HTTP, and holds it until the response is sent. */
-  async claimMemory(bytes: number): Promise<void> {
-    await this.#parts.memory?.take(bytes)
+  /** Sets this call's share of the memory budget of HTTP, after a wait for room. It ends with the response. */
+  async holdMemory(bytes: number): Promise<void> {
+    const moreBytes = bytes - this.#heldBytes
+    this.#heldBytes = bytes
+    if (moreBytes > 0) await this.#parts.memory?.take(moreBytes)
+    else if (moreBytes < 0) this.#parts.memory?.give(-moreBytes)
   }
 
   /** Has to be called before the change. `undo` is a call that brings back what was before. */

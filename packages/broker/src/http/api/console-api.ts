@@ -5,6 +5,7 @@ import {
   type HttpRequest,
   type HttpResponse,
   ownTurn,
+  scaledToHeap,
   textOfBody,
 } from '@weir/core'
 import type { PeerRequest, PeerResponse } from '../../coordinator/console-peers.ts'
@@ -22,8 +23,9 @@ import type { SchemaBook } from './schemas.ts'
 const PREFIX = '/api/'
 /** @limit Console | Body of a login request | bytes | The request is refused with status 413. */
 export const MAX_LOGIN_BYTES = 16 * 1024
-/** @limit Console | Body of a request that sends records | bytes | The request is refused with status 413. */
+/** @limit Console | Body of a request that sends records | bytes | The request is refused with status 413. With a heap below 2 GiB the limit is lower, down to 16 MiB. */
 export const MAX_RECORDS_BODY_BYTES = 32 * 1024 * 1024
+const LEAST_RECORDS_BODY_BYTES = 16 * 1024 * 1024
 /** @limit Console | Body of any other request | bytes | The request is refused with status 413. */
 export const MAX_BODY_BYTES = 4 * 1024 * 1024
 /** @limit Console | JSON in the body of a request | values | The request is refused with status 413 before it is parsed. */
@@ -83,7 +85,9 @@ export class ConsoleApi {
   }
 
   async #bodyOf(request: HttpRequest, path: string): Promise<unknown> {
-    const maxBytes = RECORDS_PATH.test(path) ? MAX_RECORDS_BODY_BYTES : MAX_BODY_BYTES
+    const maxBytes = RECORDS_PATH.test(path)
+      ? scaledToHeap(this.#services.env, LEAST_RECORDS_BODY_BYTES, MAX_RECORDS_BODY_BYTES)
+      : MAX_BODY_BYTES
     const text = textOfBody(
       await request.readBody({ maxBytes, json: { maxValues: MAX_BODY_VALUES } }),
     )

@@ -22,6 +22,8 @@ export class ConsoleState {
   readonly searches: SearchSlots
   /** The number of calls whose answers visible pages follow. */
   watchedCalls = 0
+  /** The JSON of the responses that event streams keep to compare with. */
+  watchedBytes = 0
 
   /** Moves of groups that wait until nobody reads. */
   readonly moves = new Map<string, WaitingMove>()

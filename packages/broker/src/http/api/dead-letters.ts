@@ -1,7 +1,7 @@
 // GET dead-letters: the topics that have them. GET dead-letters/T: their reasons, with what was sent back.
 
 import type { HttpResponse } from '@weir/core'
-import { records } from '@weir/protocol'
+import { OutputLimitError, records } from '@weir/protocol'
 import type { Partition } from '../../partition/partition.ts'
 import { type ApiCall, json } from './api-call.ts'
 import { redrivenOf } from './changes.ts'
@@ -13,6 +13,7 @@ import { topicOf } from './topic.ts'
 
 /** The records that are looked at in the newest batch of a topic. */
 const MAX_LOOKED_AT = 5
+const MAX_HEADERS = 1_000
 const MAX_BATCH_BYTES = 1_048_576
 /** The rest is looked at by the next call: what was found is kept. */
 const LOOK_MS = 800
@@ -73,17 +74,23 @@ async function newestLetter(call: ApiCall, partition: Partition): Promise<number
   if (outcome.kind === 'failed') return null
   let newestMs: number | null = null
   const [batch] = outcome.chunks
-  if (batch !== undefined && batch.length <= MAX_BATCH_BYTES) {
+  try {
+    const isSmall = batch !== undefined && batch.length <= MAX_BATCH_BYTES
     let looked = 0
-    for (const { headers, timestamp } of records(batch, 0)) {
+    for (const { headers, timestamp } of isSmall
+      ? records(batch, 0, MAX_BATCH_BYTES * 4, MAX_HEADERS)
+      : []) {
       if (++looked > MAX_LOOKED_AT) break
       const shown = headers.map(({ key, value }) => [key, textOf(value)] as const)
       const isOfLetters =
         letterOf({ headers: shown }) !== null || redrivenIn({ headers: shown }) !== null
       if (isOfLetters) newestMs = timestamp
     }
+  } catch (error) {
+    if (!(error instanceof OutputLimitError)) throw error
+  } finally {
+    outcome.release()
   }
-  outcome.release()
   lettersSeen.set(place, { endOffset: highWatermark, newestMs })
   return newestMs
 }

@@ -9,11 +9,18 @@ const settle = () => new Promise(resolve => setImmediate(resolve))
 t.test('events come once a second at most, and no timer outlives their page', async t => {
   const clock = new ManualClock({ startMs: 0, soon: fn => fn() })
   const left = new AbortController()
-  const state = { watchedCalls: 0 }
+  const state = { watchedCalls: 0, watchedBytes: 0 }
   const query = new Map([['of', 'topics']])
   const services = { env: { clock, log: null } }
   const user = { isCurrent: () => true }
-  const parts = { query, state, services, user, signal: left.signal }
+  const parts = {
+    query,
+    state,
+    services,
+    user,
+    signal: left.signal,
+    holdMemory: async () => undefined,
+  }
   const call: ApiCall = { ...parts, asking: () => call } as unknown as ApiCall
   let looks = 0
   const route = async () => {
@@ -38,5 +45,5 @@ t.test('events come once a second at most, and no timer outlives their page', as
   left.abort()
   await page
   t.equal(clock.nextTimerMs(), Number.POSITIVE_INFINITY)
-  t.equal(state.watchedCalls, 0)
+  t.same(state, { watchedCalls: 0, watchedBytes: 0 })
 })

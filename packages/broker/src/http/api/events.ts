@@ -10,15 +10,19 @@
 // Without a stream, nothing runs. All streams together take about half a percent of the processor time: the
 // longer a call takes, the less often it is repeated.
 
-import type { Clock, HttpResponse } from '@weir/core'
+import { type Clock, type HttpResponse, ownTurn, scaledToHeap } from '@weir/core'
 import type { ApiCall } from './api-call.ts'
-import { apiErrorOf } from './api-error.ts'
+import { ApiError, apiErrorOf } from './api-error.ts'
 import { differenceBetween } from './differences.ts'
 import { invalid } from './input.ts'
 
 export type Route = (call: ApiCall) => Promise<HttpResponse>
 
 const MAX_CALLS = 12
+/** @limit Console | Responses that all event streams watch, as JSON | bytes | The stream reports status 503 for a response without room, and tries again. Responses below 16 KiB always have room. With a heap below 2 GiB the limit is lower, down to 16 MiB. */
+export const MAX_WATCHED_BYTES = 256 * 1024 * 1024
+const LEAST_WATCHED_BYTES = 16 * 1024 * 1024
+const SMALL_BYTES = 16 * 1024
 const MIN_PAUSE_MS = 1_000
 const MAX_PAUSE_MS = 15_000
 /** The pause before the second call, which rates need to be known. */
@@ -59,10 +63,16 @@ async function* events(
   const pauses = new Pauses(clock)
   signal.addEventListener('abort', () => pauses.end())
   state.watchedCalls += paths.length
+  const sizes = paths.map(() => ({ bytes: 0 }))
   try {
     yield `retry: ${RETRY_MS}\n\n`
     const beat: Look = () => pauses.take(BEAT_MS).then(() => 'data: {}\n\n')
-    const looks = [beat, ...paths.map(path => lookAt(call.asking(path), { path, pauses, route }))]
+    const looks = [
+      beat,
+      ...paths.map((path, index) =>
+        lookAt(call.asking(path), { path, pauses, route, size: sizes[index] as Size }),
+      ),
+    ]
     const next = (look: Look) => look().then(event => ({ look, event }))
     const running = new Map(looks.map(look => [look, next(look)]))
     while (clock.monotonicMs() < endMs) {
@@ -74,31 +84,53 @@ async function* events(
   } finally {
     pauses.end()
     state.watchedCalls -= paths.length
+    for (const size of sizes) resize(call, size, 0)
   }
 }
 
+interface Size {
+  bytes: number
+}
+
+/** Counts a watched response. Throws an ApiError if there is no room for it. */
+function resize({ state, services }: ApiCall, size: Size, bytes: number): void {
+  const limit = scaledToHeap(services.env, LEAST_WATCHED_BYTES, MAX_WATCHED_BYTES)
+  const total = state.watchedBytes - size.bytes + bytes
+  if (bytes > SMALL_BYTES && total > limit) {
+    const message = `the open console pages watch more than ${limit} bytes`
+    throw new ApiError(503, 'BUSY', message, 'close some of them')
+  }
+  state.watchedBytes = total
+  size.bytes = bytes
+}
+
 interface Watched {
+  readonly size: Size
   readonly path: string
   readonly pauses: Pauses
   readonly route: Route
 }
 
-function lookAt(call: ApiCall, { path, pauses, route }: Watched): Look {
+function lookAt(call: ApiCall, { path, pauses, route, size }: Watched): Look {
   const { clock, log } = call.services.env
   let before: unknown
   let failure = ''
   let pauseMs = 0
   return async () => {
     if (pauseMs > 0) await pauses.take(pauseMs)
+    await ownTurn(clock)
     if (pauses.isEnded) return ''
     const startMs = clock.monotonicMs()
     try {
       const response = await route(call)
       if (!('value' in response)) throw invalid(`${path} is no answer in JSON`)
       const difference = differenceBetween(before, response.value)
+      const event = difference === null ? '' : `data: ${JSON.stringify({ [path]: difference })}\n\n`
+      // The first event has the whole response, and a later one may replace all of it.
+      if (!pauses.isEnded) resize(call, size, Math.max(size.bytes, event.length))
       before = response.value
       failure = ''
-      return difference === null ? '' : `data: ${JSON.stringify({ [path]: difference })}\n\n`
+      return event
     } catch (thrown) {
       const { status, error, message, fix } = apiErrorOf(thrown, log)
       const told = JSON.stringify({ [path]: { status, error, message, fix } })
@@ -106,8 +138,10 @@ function lookAt(call: ApiCall, { path, pauses, route }: Watched): Look {
       failure = told
       // The next answer is sent as a whole.
       before = undefined
+      resize(call, size, 0)
       return isNew ? `event: failure\ndata: ${told}\n\n` : ''
     } finally {
+      await call.holdMemory(0)
       const tookMs = clock.monotonicMs() - startMs
       const fairMs = tookMs * PAUSE_FACTOR * call.state.watchedCalls
       pauseMs =

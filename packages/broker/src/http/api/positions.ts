@@ -2,8 +2,9 @@
 // on this node are asked of their leaders, all of a node at once.
 
 import type { HttpResponse } from '@weir/core'
-import { batchAttributes, batchBaseTimestamp, isControl, records } from '@weir/protocol'
+import { batchAttributes, isControl } from '@weir/protocol'
 import type { Partition } from '../../partition/partition.ts'
+import { firstTimestamp } from '../first-timestamp.ts'
 import { type ApiCall, json } from './api-call.ts'
 import { askNode } from './gather.ts'
 import { bodyOf, list } from './input.ts'
@@ -31,8 +32,6 @@ export interface Position {
 /** Timestamps of records, which never change. */
 const MAX_KEPT = 20_000
 const NO_RECORD_LEFT = -2
-/** In larger batches the first timestamp stands for all. */
-const MAX_WALKED_BYTES = 1_048_576
 
 /** In the order of the questions; null where no node answers for the partition. */
 export async function positionsOf(
@@ -125,10 +124,9 @@ async function readTimestamp(partition: Partition, fromOffset: number): Promise<
     const [batch] = outcome.chunks
     try {
       if (batch === undefined) return -1
-      if (batch.length > MAX_WALKED_BYTES) return Math.max(-1, batchBaseTimestamp(batch, 0))
-      for (const record of isControl(batchAttributes(batch, 0)) ? [] : records(batch, 0)) {
-        if (record.offset >= offset) return Math.max(-1, record.timestamp)
-      }
+      const isMarker = isControl(batchAttributes(batch, 0))
+      const timestamp = isMarker ? undefined : firstTimestamp(batch, offset)
+      if (timestamp !== undefined) return timestamp
     } finally {
       outcome.release()
     }

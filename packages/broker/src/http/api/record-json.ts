@@ -1,7 +1,7 @@
 // Records as the API shows them. Bytes that are text are `{"text":…}`, others `{"base64":…}`, with their
 // whole length; no value is null.
 
-import { dateOfDays } from '@weir/core'
+import { dateOfDays, type Env, scaledToHeap } from '@weir/core'
 import type { FoundBytes, FoundRecord } from '@weir/log'
 import { ApiError } from './api-error.ts'
 import type { DecodedData } from './schemas.ts'
@@ -24,6 +24,8 @@ export interface ShownRecord {
   readonly key: ShownBytes | null
   readonly value: ShownBytes | null
   readonly headers: readonly (readonly [name: string, value: ShownBytes | null])[]
+  /** The record has more headers than these. */
+  readonly hasMoreHeaders?: true
 }
 
 export function shownRecord(partition: number, record: FoundRecord): ShownRecord {
@@ -34,7 +36,14 @@ export function shownRecord(partition: number, record: FoundRecord): ShownRecord
     key: shownBytes(record.key),
     value: shownBytes(record.value),
     headers: record.headers.map(({ key, value }) => [key, shownBytes(value)]),
+    ...(record.hasMoreHeaders ? { hasMoreHeaders: true } : {}),
   }
+}
+
+/** An estimate in bytes. */
+export function memoryOf({ key, value, headers }: ShownRecord): number {
+  const of = (bytes: ShownBytes | null) => 100 + (bytes?.text ?? bytes?.base64 ?? '').length
+  return headers.reduce((sum, [name, each]) => sum + name.length + of(each), of(key) + of(value))
 }
 
 const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
@@ -86,35 +95,73 @@ function startOf(shown: ShownBytes, maxBytes: number): ShownBytes {
   return { ...short, decoded: { ...decoded, text: jsonStart } }
 }
 
-/** @limit Console | Key, value or header that is downloaded or exported | bytes | A download gets status 413, and an export breaks off. */
-export const MAX_EXPORTED_BYTES = 16 * 1024 * 1024
+/** @limit Console | Key, value, or all headers of a record that is downloaded or exported | bytes | A download gets status 413, and an export breaks off. With a heap below 2 GiB the limit is lower, down to 16 MiB. */
+export const MAX_EXPORTED_BYTES = 64 * 1024 * 1024
+const LEAST_EXPORTED_BYTES = 16 * 1024 * 1024
+
+export function maxExportedBytes(env: Env): number {
+  return scaledToHeap(env, LEAST_EXPORTED_BYTES, MAX_EXPORTED_BYTES)
+}
 
 /** Throws an ApiError if a part of the record was cut: a file must not look whole then. */
-export function checkWhole({ partition, offset, key, value, headers }: ShownRecord): void {
-  if (![key, value, ...headers.map(each => each[1])].some(part => part?.isCut)) return
-  const message = `record ${partition}/${offset} is longer than ${MAX_EXPORTED_BYTES} bytes`
+export function checkWhole(record: ShownRecord, maxBytes: number): void {
+  const { partition, offset, key, value, headers, hasMoreHeaders } = record
+  const isCut = [key, value, ...headers.map(each => each[1])].some(part => part?.isCut)
+  if (!isCut && !hasMoreHeaders) return
+  const fault = isCut ? `is longer than ${maxBytes} bytes` : 'has too many or too long headers'
+  const message = `record ${partition}/${offset} ${fault}`
   throw new ApiError(413, 'TOO_LARGE', message, "read it with 'weir consume'")
 }
 
-/** One line of an export that loses nothing. */
-export function jsonLine(record: ShownRecord): string {
-  const plain = (bytes: ShownBytes | null) =>
-    bytes === null ? null : (bytes.text ?? { base64: bytes.base64 })
-  const { partition, offset, timeMs } = record
-  return `${JSON.stringify({
-    partition,
-    offset,
-    timeMs,
-    key: plain(record.key),
-    value: plain(record.value),
-    headers: record.headers.map(([name, value]) => [name, plain(value)]),
-  })}\n`
+/** Escaping makes a text up to six times as long, so long ones are escaped and sent in pieces. */
+const PIECE_CHARS = 64 * 1024
+
+/** No piece ends inside a surrogate pair. */
+function* piecesOf(text: string): Generator<string> {
+  for (let at = 0; at < text.length; ) {
+    const end = at + PIECE_CHARS + ((text.codePointAt(at + PIECE_CHARS - 1) ?? 0) > 0xffff ? 1 : 0)
+    yield text.slice(at, end)
+    at = end
+  }
+}
+
+function* jsonText(text: string): Generator<string> {
+  yield '"'
+  for (const piece of piecesOf(text)) yield JSON.stringify(piece).slice(1, -1)
+  yield '"'
+}
+
+function* jsonBytes(bytes: ShownBytes | null): Generator<string> {
+  if (bytes === null) yield 'null'
+  else if (bytes.text !== undefined) yield* jsonText(bytes.text)
+  else {
+    yield '{"base64":'
+    yield* jsonText(bytes.base64 ?? '')
+    yield '}'
+  }
+}
+
+/** One line of an export that loses nothing, in pieces. */
+export function* jsonLine(record: ShownRecord): Generator<string> {
+  yield `{"partition":${record.partition},"offset":"${record.offset}","timeMs":${record.timeMs},"key":`
+  yield* jsonBytes(record.key)
+  yield ',"value":'
+  yield* jsonBytes(record.value)
+  yield ',"headers":['
+  for (const [index, [name, value]] of record.headers.entries()) {
+    yield index === 0 ? '[' : ',['
+    yield* jsonText(name)
+    yield ','
+    yield* jsonBytes(value)
+    yield ']'
+  }
+  yield ']}\n'
 }
 
 /** Excel reads the file in another encoding without the byte-order mark. */
 export const CSV_HEAD = '\ufeffpartition,offset,time,key,value,headers\r\n'
 
-export function csvLine(record: ShownRecord): string {
+export function* csvLine(record: ShownRecord): Generator<string> {
   const plain = (bytes: ShownBytes | null) =>
     bytes?.decoded?.text ?? bytes?.text ?? bytes?.base64 ?? ''
   const headers = record.headers.map(([name, value]) => `${name}=${plain(value)}`).join('; ')
@@ -126,15 +173,20 @@ export function csvLine(record: ShownRecord): string {
     plain(record.value),
     headers,
   ]
-  return `${cells.map(csvCell).join(',')}\r\n`
+  for (const [index, cell] of cells.entries()) {
+    yield* csvCell(cell)
+    yield index === cells.length - 1 ? '\r\n' : ','
+  }
 }
 
 /** A spreadsheet takes a cell that begins with one of these for a formula; some also take the wide forms. */
 const FORMULA = /^[=+\-@\t\r\n\uff1d\uff0b\uff0d\uff20]/
 
-function csvCell(text: string): string {
-  const safe = FORMULA.test(text) ? `'${text}` : text
-  return /[",\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe
+function* csvCell(text: string): Generator<string> {
+  const quote = /[",\r\n]/.test(text) ? '"' : ''
+  yield FORMULA.test(text) ? `${quote}'` : quote
+  for (const piece of piecesOf(text)) yield piece.replaceAll('"', '""')
+  yield quote
 }
 
 const DAY_MS = 86_400_000

@@ -8,10 +8,15 @@ import { sendRecords } from './send-records.ts'
 
 const partitions = [{ partitionIndex: 0 }]
 const elsewhere = {
-  env: { clock: { monotonicMs: () => 0 } },
+  env: { clock: { monotonicMs: () => 0, soon: queueMicrotask } },
   replicaManager: { getPartition: () => undefined },
 }
-const asked = { sees: () => true, need: () => undefined, signal: new AbortController().signal }
+const asked = {
+  sees: () => true,
+  need: () => undefined,
+  holdMemory: async () => undefined,
+  signal: new AbortController().signal,
+}
 
 t.test('a topic that is deleted during a search of all topics does not end it', async t => {
   let looks = 0

@@ -1,11 +1,19 @@
 // A search through the partitions of a topic, from the newest record back, in slices. What is found comes in
-// the order of its time: it waits until the other partitions are searched back to there.
+// the order of its time: it waits until the other partitions are searched back to there. What waits is
+// bounded in bytes: past the bound a partition keeps only the time of its next record, and reads that again.
 
+import { ownTurn } from '@weir/core'
 import type { ApiCall } from './api-call.ts'
 import { ApiError } from './api-error.ts'
 import { askNode } from './gather.ts'
-import type { ShownRecord } from './record-json.ts'
-import { copyHere, type Slice, type SliceRequest, searchSlice } from './search-slice.ts'
+import { memoryOf, type ShownRecord } from './record-json.ts'
+import {
+  copyHere,
+  MAX_HIT_BYTES,
+  type Slice,
+  type SliceRequest,
+  searchSlice,
+} from './search-slice.ts'
 
 export interface SearchOptions {
   readonly topic: string
@@ -53,6 +61,14 @@ const FIRST_WINDOW_BYTES = 128 * 1024
 const MAX_WINDOW_BYTES = 8 * 1024 * 1024
 const GROWTH = 4
 const PROGRESS_MS = 100
+/** A piece is this small, unless it is one record, so that a slow reader holds little. */
+const PIECE_BYTES = 128 * 1024
+const LEAST_HIT_BYTES = 4 * 1024
+/** Partitions that are searched at one time. */
+const PARALLEL = 8
+/** A search that reads longer values takes part in the memory budget of HTTP, with this claim for each step. */
+const LARGE_VALUE_BYTES = 256 * 1024
+const STEP_BYTES = 40 * 1024 * 1024
 
 class Lane {
   readonly partition: number
@@ -60,6 +76,7 @@ class Lane {
   readonly #options: SearchOptions
   /** Found and not yet passed on, newest first. */
   hits: ShownRecord[] = []
+  heldBytes = 0
   searchedBytes = 0
   leftBytes = 0
   timeMs = Number.POSITIVE_INFINITY
@@ -90,8 +107,27 @@ class Lane {
     return this.#head === null ? '' : `${this.partition}:${this.#head}`
   }
 
+  shift(): ShownRecord | undefined {
+    const record = this.hits.shift()
+    if (record !== undefined) this.heldBytes -= memoryOf(record)
+    return record
+  }
+
+  /** Goes back to before the records that wait. */
+  forget(): void {
+    const [first] = this.hits
+    if (first === undefined) return
+    this.#beforeOffset = Number(first.offset) + 1
+    this.timeMs = first.timeMs
+    this.isDone = false
+    this.failure = null
+    this.hits = []
+    this.heldBytes = 0
+    this.#windowBytes = FIRST_WINDOW_BYTES
+  }
+
   async advance(maxHits: number): Promise<void> {
-    const { topic, filter, fromMs, beforeMs, maxValueBytes } = this.#options
+    const { partitions, topic, filter, fromMs, beforeMs, maxValueBytes } = this.#options
     try {
       const slice = await this.#search({
         topic,
@@ -104,6 +140,7 @@ class Lane {
         maxHits,
         maxBytes: this.#windowBytes,
         maxValueBytes,
+        maxHitBytes: Math.max(LEAST_HIT_BYTES, Math.floor(MAX_HIT_BYTES / partitions.length)),
       })
       this.#take(slice)
     } catch (error) {
@@ -114,7 +151,10 @@ class Lane {
   }
 
   #take(slice: Slice): void {
-    this.hits.push(...slice.hits)
+    for (const hit of slice.hits) {
+      this.hits.push(hit)
+      this.heldBytes += memoryOf(hit)
+    }
     this.#head ??= slice.endOffset
     this.searchedBytes += slice.searchedBytes
     this.leftBytes = slice.leftBytes
@@ -146,15 +186,32 @@ export async function* searchRecords(
   const { clock } = call.services.env
   let toldMs = clock.monotonicMs()
   let left = options.limit
+  const isLarge = options.maxValueBytes > LARGE_VALUE_BYTES
   while (left > 0 && !call.signal.aborted) {
     const hits = takeSettled(lanes, left)
     left -= hits.length
-    if (hits.length > 0) yield { kind: 'hits', hits, place: placeOf(lanes) }
-    else if (!(await searchOn(lanes, left))) break
+    if (hits.length > 0) {
+      if (isLarge) await call.holdMemory(2 * hits.reduce((sum, hit) => sum + memoryOf(hit), 0))
+      yield {
+        kind: 'hits',
+        hits,
+        // Exports never ask for it.
+        get place() {
+          return placeOf(lanes)
+        },
+      }
+      if (isLarge) await call.holdMemory(0)
+    } else {
+      if (lanes.every(({ isDone }) => isDone)) break
+      if (isLarge) await call.holdMemory(STEP_BYTES)
+      await searchOn(lanes, left, isLarge ? 1 : PARALLEL)
+    }
+    await ownTurn(clock)
     if (clock.monotonicMs() - toldMs < PROGRESS_MS) continue
     toldMs = clock.monotonicMs()
     yield { kind: 'progress', progress: progressOf(lanes), place: placeOf(lanes) }
   }
+  if (isLarge) await call.holdMemory(0)
   yield {
     kind: 'end',
     end: {
@@ -168,35 +225,51 @@ export async function* searchRecords(
   }
 }
 
-/** Searches on where the search reaches least far back. False at the end. */
-async function searchOn(lanes: readonly Lane[], maxHits: number): Promise<boolean> {
+/** Searches on where the search reaches least far back. */
+async function searchOn(lanes: readonly Lane[], maxHits: number, parallel: number): Promise<void> {
   const open = lanes.filter(({ isDone }) => !isDone)
   const fresh = open.filter(({ timeMs }) => timeMs === Number.POSITIVE_INFINITY)
-  if (fresh.length > 0) await Promise.all(fresh.map(lane => lane.advance(maxHits)))
-  else {
-    const [next] = open.sort((a, b) => b.timeMs - a.timeMs)
-    await next?.advance(maxHits)
+  const next =
+    fresh.length > 0
+      ? fresh.slice(0, parallel)
+      : [open.reduce((newest, lane) => (lane.timeMs > newest.timeMs ? lane : newest))]
+  await Promise.all(next.map(lane => lane.advance(maxHits)))
+  if (lanes.reduce((sum, lane) => sum + lane.heldBytes, 0) <= 2 * MAX_HIT_BYTES) return
+  for (const lane of next) {
+    const timeMs = lane.hits[0]?.timeMs ?? Number.POSITIVE_INFINITY
+    // The lane with the newest time keeps its records, so the search always advances.
+    if (open.some(other => other !== lane && !other.isDone && other.timeMs > timeMs)) lane.forget()
   }
-  return open.length > 0
 }
 
 /** What was found and is newer than everything that was not searched yet, newest first. */
 function takeSettled(lanes: readonly Lane[], limit: number): ShownRecord[] {
-  const unsearched = lanes.filter(({ isDone }) => !isDone).map(({ timeMs }) => timeMs)
-  const settledMs = Math.max(Number.NEGATIVE_INFINITY, ...unsearched)
+  const settledMs = unsearchedMs(lanes)
+  const timeOf = (lane: Lane) => lane.hits[0]?.timeMs ?? Number.NaN
+  // A partition whose times are out of order must not collect records without end.
+  const isReady = (lane: Lane) =>
+    timeOf(lane) >= settledMs || (lane.hits.length > 1 && lane.heldBytes > 2 * MAX_HIT_BYTES)
+  const ready = lanes.filter(isReady)
   const taken: ShownRecord[] = []
-  while (taken.length < limit) {
+  for (let bytes = 0; taken.length < limit && bytes < PIECE_BYTES; ) {
     let newest: Lane | null = null
-    for (const lane of lanes) {
-      const time = lane.hits[0]?.timeMs
-      if (time === undefined || time < settledMs) continue
-      if (time > (newest?.hits[0]?.timeMs ?? Number.NEGATIVE_INFINITY)) newest = lane
+    for (const lane of ready) {
+      if (isReady(lane) && (newest === null || timeOf(lane) > timeOf(newest))) newest = lane
     }
-    const record = newest?.hits.shift()
+    const record = newest?.shift()
     if (record === undefined) break
     taken.push(record)
+    bytes += memoryOf(record)
   }
   return taken
+}
+
+/** Everything newer than this time was searched. */
+function unsearchedMs(lanes: readonly Lane[]): number {
+  return lanes.reduce(
+    (newest, { isDone, timeMs }) => (isDone ? newest : Math.max(newest, timeMs)),
+    Number.NEGATIVE_INFINITY,
+  )
 }
 
 function placeOf(lanes: readonly Lane[]): SearchPlace {
@@ -207,8 +280,7 @@ function placeOf(lanes: readonly Lane[]): SearchPlace {
 }
 
 function progressOf(lanes: readonly Lane[]): SearchProgress {
-  const times = lanes.filter(each => !each.isDone).map(each => each.timeMs)
-  const backToMs = Math.max(-1, ...times)
+  const backToMs = Math.max(-1, unsearchedMs(lanes))
   return {
     searchedBytes: lanes.reduce((sum, lane) => sum + lane.searchedBytes, 0),
     leftBytes: lanes.reduce((sum, lane) => sum + (lane.isDone ? 0 : lane.leftBytes), 0),

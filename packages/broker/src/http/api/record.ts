@@ -1,31 +1,33 @@
 // GET topics/T/P/OFFSET: one record; and …/value: its exact bytes.
 
-import type { HttpResponse } from '@weir/core'
+import { type HttpResponse, scaledToHeap } from '@weir/core'
 import { type ApiCall, json } from './api-call.ts'
 import { ApiError } from './api-error.ts'
 import { invalid, wholeNumber } from './input.ts'
-import { checkWhole, MAX_EXPORTED_BYTES, type ShownRecord } from './record-json.ts'
+import { checkWhole, maxExportedBytes, type ShownRecord } from './record-json.ts'
 import { searchRecords } from './record-search.ts'
 import { bytesToRead, withSchemas } from './schemas.ts'
 import { topicOf } from './topic.ts'
 
 const SHOWN_BYTES = 20_000
-/** @limit Console | Key or value that is shown in full | bytes | The beginning is shown and marked as cut. */
-export const ALL_BYTES = 4 * 1024 * 1024
+/** @limit Console | Key or value that is shown in full | bytes | The beginning is shown and marked as cut. With a heap below 2 GiB the limit is lower, down to 2 MiB. */
+export const ALL_BYTES = 64 * 1024 * 1024
+const LEAST_ALL_BYTES = 2 * 1024 * 1024
 
 export async function recordAt(call: ApiCall): Promise<HttpResponse> {
   const isAll = call.query.get('all') === '1'
-  if (isAll) await call.claimMemory(ALL_BYTES * 8)
-  const record = await findRecord(call, isAll ? ALL_BYTES : bytesToRead(call, SHOWN_BYTES))
-  const shownBytes = isAll ? ALL_BYTES : SHOWN_BYTES
+  const shownBytes = isAll
+    ? scaledToHeap(call.services.env, LEAST_ALL_BYTES, ALL_BYTES)
+    : SHOWN_BYTES
+  const record = await findRecord(call, isAll ? shownBytes : bytesToRead(call, shownBytes))
   const [shown] = await withSchemas(call, call.param('topic'), [record], shownBytes)
   return json(shown)
 }
 
 export async function recordValue(call: ApiCall): Promise<HttpResponse> {
-  await call.claimMemory(MAX_EXPORTED_BYTES * 2)
-  const record = await findRecord(call, MAX_EXPORTED_BYTES)
-  checkWhole(record)
+  const maxBytes = maxExportedBytes(call.services.env)
+  const { hasMoreHeaders: _, ...record } = await findRecord(call, maxBytes)
+  checkWhole({ ...record, key: null, headers: [] }, maxBytes)
   const { value, partition, offset } = record
   const { text, base64 } = value ?? { text: '' }
   const name = `${call.param('topic')}-${partition}-${offset}`

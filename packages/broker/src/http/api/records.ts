@@ -2,12 +2,19 @@
 // {"hits":[…]}, {"progress":{…}}, both with the place to go on from, and {"end":{…}} last. With format=jsonl or csv
 // it is an export.
 
-import type { HttpResponse } from '@weir/core'
+import { type HttpResponse, ownTurn } from '@weir/core'
 import { FilterError, parseFilter } from '@weir/log'
 import { type ApiCall, json } from './api-call.ts'
 import { ApiError } from './api-error.ts'
 import { bodyOf, invalid, queryNumber, wholeNumber } from './input.ts'
-import { CSV_HEAD, checkWhole, csvLine, jsonLine, MAX_EXPORTED_BYTES } from './record-json.ts'
+import {
+  CSV_HEAD,
+  checkWhole,
+  csvLine,
+  jsonLine,
+  maxExportedBytes,
+  type ShownRecord,
+} from './record-json.ts'
 import { type SearchOptions, type SearchPiece, searchRecords } from './record-search.ts'
 import { bytesToRead, withSchemas } from './schemas.ts'
 import { copyHere, type SliceRequest, searchSlice } from './search-slice.ts'
@@ -18,6 +25,7 @@ const MAX_LIMIT = 1_000
 /** @limit Console | Export | records | The export has the newest records. */
 export const MAX_EXPORTED = 1_000_000
 const SHOWN_BYTES = 1_000
+const SENT_CHARS = 128 * 1024
 
 const EXPORTS = {
   jsonl: { contentType: 'application/x-ndjson', head: '', line: jsonLine },
@@ -48,14 +56,15 @@ export async function findRecords(call: ApiCall): Promise<HttpResponse> {
     before: offsetsIn(call.query.get('before')),
     after: offsetsIn(call.query.get('after')),
     limit: Math.max(1, Math.min(queryNumber(call, 'limit') ?? preset, maxLimit)),
-    maxValueBytes: format === undefined ? bytesToRead(call, SHOWN_BYTES) : MAX_EXPORTED_BYTES,
+    maxValueBytes:
+      format === undefined ? bytesToRead(call, SHOWN_BYTES) : maxExportedBytes(call.services.env),
   }
   if (format !== undefined) checkReadable(call, options)
   const pieces = inTurn(call, options)
   if (format === undefined) {
     return { status: 200, contentType: 'application/x-ndjson', body: asLines(call, name, pieces) }
   }
-  const { contentType, head, line } = EXPORTS[format]
+  const { contentType, head } = EXPORTS[format]
   return {
     status: 200,
     contentType,
@@ -64,11 +73,8 @@ export async function findRecords(call: ApiCall): Promise<HttpResponse> {
       yield head
       for await (const piece of pieces) {
         if (piece.kind === 'hits') {
-          for (const hit of piece.hits) checkWhole(hit)
-          // People read CSV; the lines of JSON have the exact bytes.
-          const isRead = format === 'csv'
-          const hits = isRead ? await withSchemas(call, name, piece.hits) : piece.hits
-          yield hits.map(line).join('')
+          for (const hit of piece.hits) checkWhole(hit, options.maxValueBytes)
+          yield* exported(call, name, format, piece.hits)
         }
         const [missing] = piece.kind === 'end' ? piece.end.skipped : []
         // A file without them must not look like a whole one.
@@ -76,6 +82,28 @@ export async function findRecords(call: ApiCall): Promise<HttpResponse> {
       }
     })(),
   }
+}
+
+async function* exported(
+  call: ApiCall,
+  topic: string,
+  format: keyof typeof EXPORTS,
+  hits: readonly ShownRecord[],
+): AsyncGenerator<string> {
+  const { clock } = call.services.env
+  let text = ''
+  for (const hit of hits) {
+    // People read CSV; the lines of JSON have the exact bytes. Decoded data may be far larger, so it is made singly.
+    const [record = hit] = format === 'csv' ? await withSchemas(call, topic, [hit]) : []
+    for (const piece of EXPORTS[format].line(record)) {
+      text += piece
+      if (text.length < SENT_CHARS) continue
+      yield text
+      text = ''
+      await ownTurn(clock)
+    }
+  }
+  yield text
 }
 
 /** An export that would lack records is refused before it begins. */

@@ -31,6 +31,7 @@ export interface SchemaBook {
     viewer: SchemaViewer,
     topic: string,
     data: readonly { readonly bytes: Buffer; readonly header: Buffer | null }[],
+    shownChars?: number,
   ): Promise<readonly (DecodedData | null)[]>
 }
 
@@ -86,7 +87,7 @@ export async function withSchemas(
   records: readonly ShownRecord[],
   maxBytes = Number.POSITIVE_INFINITY,
 ): Promise<readonly ShownRecord[]> {
-  const decoded = hasSchemas(call) ? await decodedBy(call, topic, records) : records
+  const decoded = hasSchemas(call) ? await decodedBy(call, topic, records, maxBytes) : records
   return decoded.map(record => shortened(record, maxBytes))
 }
 
@@ -94,6 +95,7 @@ async function decodedBy(
   call: ApiCall,
   topic: string,
   records: readonly ShownRecord[],
+  shownChars: number,
 ): Promise<readonly ShownRecord[]> {
   const { state, services } = call
   const places = records.flatMap((record, index) =>
@@ -108,6 +110,7 @@ async function decodedBy(
       viewerOf(call),
       topic,
       places.map(({ data }) => data),
+      shownChars,
     )
     .catch((error: unknown) => {
       services.env.log.debug('records are shown without their schemas', { error })

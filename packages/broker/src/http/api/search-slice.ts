@@ -1,6 +1,7 @@
 // One step of a search in one partition on this node: a piece of a file, searched in a worker thread.
 // The caller sends the state with each request, so nothing has to be ended when the caller is gone.
 
+import { scaledToHeap } from '@weir/core'
 import { type FoundRecord, type SearchInput, type SearchOutput, searchWindow } from '@weir/log'
 import { NODE_TYPE } from '../../access/requester.ts'
 import type { Services } from '../../handlers/services.ts'
@@ -23,6 +24,8 @@ export interface SliceRequest {
   readonly maxHits: number
   readonly maxBytes: number
   readonly maxValueBytes: number
+  /** Nodes of earlier versions leave it out. */
+  readonly maxHitBytes?: number
 }
 
 export interface Slice {
@@ -43,7 +46,10 @@ export interface Slice {
 /** Decompressed size of one batch at most; larger ones count as damaged. */
 const MAX_BATCH_BYTES = 128 * 1024 * 1024
 /** The records of one slice; the next slice has the older ones. */
-const MAX_HIT_BYTES = 4 * 1024 * 1024
+export const MAX_HIT_BYTES = 4 * 1024 * 1024
+/** @limit Console | Headers of a record that are searched, shown or exported | headers | The record is marked as having more, and an export breaks off. With a heap below 2 GiB the limit is lower, down to 40,000. */
+export const MAX_HEADERS = 200_000
+const LEAST_HEADERS = 40_000
 const MAX_BYTES_HERE = 256 * 1024
 const MAX_BATCH_BYTES_HERE = 2 * 1024 * 1024
 
@@ -93,7 +99,8 @@ export async function searchSlice(call: ApiCall, request: SliceRequest): Promise
     fromMs: request.fromMs ?? Number.NEGATIVE_INFINITY,
     beforeMs: beforeMs ?? Number.POSITIVE_INFINITY,
     maxHits,
-    maxHitBytes: MAX_HIT_BYTES,
+    maxHitBytes: request.maxHitBytes ?? MAX_HIT_BYTES,
+    maxHeaders: scaledToHeap(services.env, LEAST_HEADERS, MAX_HEADERS),
     maxValueBytes,
     maxBatchBytes: MAX_BATCH_BYTES,
     masks: masksFor(call, topic),
@@ -124,7 +131,10 @@ function findHere({ env }: Services, input: SearchInput): SearchOutput | null {
   const { window } = input
   if (window.toPosition - window.fromPosition > MAX_BYTES_HERE) return null
   const { disk, clock } = env
-  const found = searchWindow.run({ disk, clock }, { ...input, maxBatchBytes: MAX_BATCH_BYTES_HERE })
+  const found = searchWindow.run(
+    { disk, clock },
+    { ...input, maxBatchBytes: MAX_BATCH_BYTES_HERE, maxDecodedBytes: MAX_BATCH_BYTES_HERE - 1 },
+  )
   // The job is synchronous.
   if (found instanceof Promise) return null
   return found.damagedBatches === 0 ? found : null

@@ -1,7 +1,7 @@
 // POST topics/T/records: `{"records":[{"key","value","headers","partition","timeMs"}]}`. Bytes are a text,
 // null, or {"base64":…}. Keys go to the partitions that Kafka's clients choose.
 
-import { partitionOfKey } from '@weir/client'
+import { partitionOfKey, type TopicPartition } from '@weir/client'
 import { type HttpResponse, ownTurn } from '@weir/core'
 import { type NewRecord, produceApi, RecordBatchBuilder } from '@weir/protocol'
 import { type ApiCall, json, throwKafkaError } from './api-call.ts'
@@ -14,6 +14,13 @@ const TIMEOUT_MS = 30_000
 const ALL_REPLICAS = -1
 /** @limit Console | Records sent in one request | records | The request is refused with status 400. */
 export const MAX_RECORDS = 10_000
+const RECORDS_PER_TURN = 1_000
+
+/** The same records as the request has them, for another node, and as bytes. */
+interface Outgoing {
+  readonly given: Fields[]
+  readonly built: NewRecord[]
+}
 
 interface Sent {
   readonly partition: number
@@ -27,23 +34,28 @@ export async function sendRecords(call: ApiCall): Promise<HttpResponse> {
   if (given.length === 0 || given.length > MAX_RECORDS) {
     throw invalid(`'records' has 1 to ${MAX_RECORDS} records`)
   }
-  const byPartition = new Map<number, Fields[]>()
-  for (const record of given) {
-    const partition = partitionOf(call, record, partitions.length)
-    const records = byPartition.get(partition) ?? []
-    records.push(record)
+  // All or none: every record is checked before the first partition is sent to.
+  const byPartition = new Map<number, Outgoing>()
+  const { clock } = call.services.env
+  for (const [index, fields] of given.entries()) {
+    const record = newRecord(fields, call.nowMs)
+    const partition = partitionOf(call, fields, partitions.length)
+    const records = byPartition.get(partition) ?? { given: [], built: [] }
+    records.given.push(fields)
+    records.built.push(record)
     byPartition.set(partition, records)
+    if (index % RECORDS_PER_TURN === 0) await ownTurn(clock)
   }
-  // All or none: partitions are sent to one by one.
-  for (const record of given) newRecord(record, call.nowMs)
-  await ownTurn(call.services.env.clock)
+  await ownTurn(clock)
   for (const partition of byPartition.keys()) leaderOf(call, name, partition)
   if (call.isDryRun) return json({ sent: [], partitions: [...byPartition.keys()] })
   // The node that was asked first has noted it.
   if (!call.isFromPeer)
     call.note(`sent ${given.length === 1 ? 'a record' : `${given.length} records`} to ${name}`)
   const sent = await Promise.all(
-    [...byPartition].map(([partition, records]) => sendTo(call, name, partition, records)),
+    [...byPartition].map(([partition, records]) =>
+      sendBuilt(call, { topic: name, partition }, records),
+    ),
   )
   return json({ sent: sent.flat() }, 201)
 }
@@ -62,6 +74,15 @@ export async function sendTo(
   partition: number,
   records: readonly Fields[],
 ): Promise<Sent[]> {
+  const built = records.map(record => newRecord(record, call.nowMs))
+  return await sendBuilt(call, { topic, partition }, { given: [...records], built })
+}
+
+async function sendBuilt(
+  call: ApiCall,
+  { topic, partition }: TopicPartition,
+  { given: records, built }: Outgoing,
+): Promise<Sent[]> {
   const { metadata, nodeId } = call.services
   const leader = leaderOf(call, topic, partition)
   if (leader !== nodeId) {
@@ -72,7 +93,8 @@ export async function sendTo(
     return (await askNode<{ sent: Sent[] }>(call, leader, question)).sent
   }
   const batch = new RecordBatchBuilder()
-  for (const record of records) batch.append(newRecord(record, call.nowMs))
+  for (const record of built) batch.append(record)
+  await ownTurn(call.services.env.clock)
   const topicId = metadata.topic(topic)?.topicId ?? ''
   const { responses } = await call.run(produceApi, {
     acks: ALL_REPLICAS,

@@ -1,6 +1,7 @@
 // /consumers of the v2 API.
 
 import type { StartPosition, TopicPartition } from '@weir/client'
+import { scaledToHeap } from '@weir/core'
 import { isArray, JsonNumber, type JsonObject, type JsonValue } from '@weir/schemas'
 import { type EndpointTable, type RestCall, textIn, WholeResponse } from '../endpoint.ts'
 import { anything, int, list, long, object, oneOf, text } from '../json-schemas.ts'
@@ -27,8 +28,9 @@ const MAX_TIMEOUT_MS = 30_000
 const DEFAULT_TIMEOUT_MS = 1_000
 /** @limit REST Proxy | Records in a response of a v2 consumer, which has at least one | bytes | The next response has the other records. */
 export const MAX_RESPONSE_BYTES = 16 * 1024 * 1024
-/** @limit REST Proxy | One record of a v2 consumer as JSON | bytes | The request gets status 413, which names the offset. */
-export const MAX_RECORD_JSON_BYTES = 32 * 1024 * 1024
+/** @limit REST Proxy | One record of a v2 consumer as JSON | bytes | The request gets status 413, which names the offset. With a heap below 2 GiB the limit is lower, down to 32 MiB. */
+export const MAX_RECORD_JSON_BYTES = 384 * 1024 * 1024
+const LEAST_RECORD_JSON_BYTES = 32 * 1024 * 1024
 const COMMA = Buffer.from(',')
 const TYPES = [PLAIN_TYPE, 'application/json']
 const PARTITIONS_BODY = {
@@ -105,6 +107,8 @@ async function readRecords(call: RestCall): Promise<WholeResponse> {
     signal: call.request.signal,
     memory: call.request.memory,
   }
+  const { env } = call.user.cluster
+  const maxJsonBytes = scaledToHeap(env, LEAST_RECORD_JSON_BYTES, MAX_RECORD_JSON_BYTES)
   const lines = await instance.poll(limits, async record => {
     const { topic, partition, offset, key, value } = record
     const members: [string, JsonValue][] = [
@@ -114,7 +118,7 @@ async function readRecords(call: RestCall): Promise<WholeResponse> {
       ['partition', new JsonNumber(String(partition))],
       ['offset', new JsonNumber(String(offset))],
     ]
-    return await call.slices.print(new Map(members), MAX_RECORD_JSON_BYTES)
+    return await call.slices.print(new Map(members), maxJsonBytes)
   })
   return new WholeResponse({
     status: 200,

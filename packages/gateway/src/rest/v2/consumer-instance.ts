@@ -17,7 +17,7 @@ import {
   type StartPosition,
   type TopicPartition,
 } from '@weir/client'
-import { MEMORY_PER_BODY_BYTE, type MemoryClaim, type Net } from '@weir/core'
+import { MEMORY_PER_BODY_BYTE, type MemoryClaim, type Net, scaledToHeap } from '@weir/core'
 import { matchesPattern } from '@weir/schemas'
 import type { User } from '../../access/users.ts'
 import { badRequest, RestError, restErrorOf } from '../rest-error.ts'
@@ -49,8 +49,10 @@ type Source =
 
 const EXCLUSIVE = 40903
 const RECORD_OVERHEAD_BYTES = 50
-/** @limit REST Proxy | Decompressed batch that a v2 consumer reads | bytes | The request gets status 413, which names the offset to continue at. */
-export const MAX_BATCH_BYTES = 16 * 1024 * 1024
+/** @limit REST Proxy | Decompressed batch that a v2 consumer reads | bytes | The request gets status 413, which names the offset to continue at. With a heap below 2 GiB the limit is lower, down to 16 MiB. */
+export const MAX_BATCH_BYTES = 256 * 1024 * 1024
+const LEAST_BATCH_BYTES = 16 * 1024 * 1024
+const MAX_SHOWN_BYTES = 16 * 1024 * 1024
 const FETCH_BYTES = 2 * 1024 * 1024
 const DECODED_BYTES = 8 * 1024 * 1024
 /** The memory for parsed JSON, per byte of a record. */
@@ -108,7 +110,9 @@ export class ConsumerInstance {
 
   get #fetchLimits(): FetcherOptions {
     const onDecoded = (bytes: number) => this.#buffers.add(this, bytes)
-    const decodeLimits = { maxBytes: DECODED_BYTES, maxBatchBytes: MAX_BATCH_BYTES, onDecoded }
+    const maxBatchBytes = scaledToHeap(this.#cluster.env, LEAST_BATCH_BYTES, MAX_BATCH_BYTES)
+    // The v2 API shows no headers.
+    const decodeLimits = { maxBytes: DECODED_BYTES, maxBatchBytes, maxHeaders: 0, onDecoded }
     return { maxBytes: FETCH_BYTES, decodeLimits }
   }
 
@@ -263,7 +267,7 @@ export class ConsumerInstance {
     for (const record of this.#left) {
       bytes += sizeOf(record)
       // One record is always returned, however large it is. Data with a schema can grow a lot as JSON.
-      if (shown.length > 0 && (bytes > maxBytes || shownBytes > MAX_BATCH_BYTES)) break
+      if (shown.length > 0 && (bytes > maxBytes || shownBytes > MAX_SHOWN_BYTES)) break
       try {
         const line = await show(record)
         shown.push(line)

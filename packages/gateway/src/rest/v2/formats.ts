@@ -10,7 +10,7 @@ import {
 } from '@weir/schemas'
 import type { Slices } from '../../http/json-slices.ts'
 import type { RestCall } from '../endpoint.ts'
-import { PRODUCE_LIMITS } from '../limits.ts'
+import { consumedJsonLimits } from '../limits.ts'
 import { binaryOf } from '../record-parts.ts'
 import { badRequest } from '../rest-error.ts'
 
@@ -71,19 +71,24 @@ export async function decodePart(
       : undefined
   // A key without a schema beside values that have one.
   if (schema === undefined) return bytes.toString('utf8')
-  const value = schema.codec.decode(bytes.subarray(PREFIX_BYTES))
-  return value
+  const data = bytes.subarray(PREFIX_BYTES)
+  if (schema.type === 'JSON') return await parsed(call, data)
+  return schema.codec.decode(data, schema.maxValues)
 }
 
-async function jsonOf({ slices }: RestCall, bytes: Buffer): Promise<JsonValue> {
+async function parsed({ slices, user }: RestCall, bytes: Buffer): Promise<JsonValue> {
   const text = bytes.toString('utf8')
+  if (/^\s*[[{]/.test(text)) await slices.measure(bytes, consumedJsonLimits(user.cluster.env))
+  return await slices.parse(text)
+}
+
+async function jsonOf(call: RestCall, bytes: Buffer): Promise<JsonValue> {
   try {
-    if (/^\s*[[{]/.test(text)) await slices.measure(bytes, PRODUCE_LIMITS.json)
-    return await slices.parse(text)
+    return await parsed(call, bytes)
   } catch (error) {
     if (!(error instanceof SchemaError || error instanceof JsonDepthError)) throw error
     // A text that another client wrote.
-    return text
+    return bytes.toString('utf8')
   }
 }
 
