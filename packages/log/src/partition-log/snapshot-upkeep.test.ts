@@ -117,18 +117,19 @@ t.test('a cleaning leaves a snapshot after the cleaned part', async t => {
 
 t.test('a transaction whose marker the cleaner removed does not open again', async t => {
   const world = await openWorld({
-    segmentBytes: 100,
+    segmentBytes: 400,
     cleanupCompact: true,
     cleanupDelete: false,
     deleteRetentionMs: 0,
     minCleanableDirtyRatio: 0,
   })
   const producer = { producerId: 1, producerEpoch: 0 }
-  append(world.log, batch({ ...producer, baseSequence: 0, isTransactional: true, keys: ['k'] }))
+  const record = { keys: ['k'], values: ['v'.repeat(300)] }
+  append(world.log, batch({ ...producer, baseSequence: 0, isTransactional: true, ...record }))
   append(world.log, marker({ ...producer, kind: 'commit' }), { origin: 'coordinator' })
-  append(world.log, batch({ ...producer, baseSequence: 1, keys: ['k'] }))
-  for (let round = 0; round < 4; round++) {
-    append(world.log, batch({ keys: ['k'] }))
+  append(world.log, batch({ ...producer, baseSequence: 1, ...record }))
+  for (let round = 0; round < 6; round++) {
+    append(world.log, batch(record))
     await settle(world)
     world.log.updateHighWatermark(world.log.logEndOffset)
     await world.sim.complete(world.manager.runCleaner())
