@@ -4,6 +4,7 @@ import { type Acl, ANY_ACL } from '@weir/security'
 import t from 'tap'
 import { AclControl } from './acl-control.ts'
 import { MetadataImage } from './image.ts'
+import { MetadataMemory } from './metadata-memory.ts'
 import { QuotaControl } from './quota-control.ts'
 import type { Decision } from './requests.ts'
 
@@ -13,7 +14,12 @@ function world() {
     for (const record of decision.records) image.replay(record)
     return { response: decision.response, recordCount: decision.records.length }
   }
-  return { image, run, acls: new AclControl(image), quotas: new QuotaControl(image) }
+  return {
+    image,
+    run,
+    acls: new AclControl(image, new MetadataMemory(image)),
+    quotas: new QuotaControl(image, new MetadataMemory(image)),
+  }
 }
 
 const read: Acl = {

@@ -2,6 +2,7 @@
 
 import { type Acl, type AclFilter, aclProblem, matchesFilter } from '@weir/security'
 import type { MetadataImage } from './image.ts'
+import type { MetadataMemory } from './metadata-memory.ts'
 import type { MetadataRecord } from './records.ts'
 import { type ApiError, type Decision, failure, NO_ERROR } from './requests.ts'
 
@@ -17,8 +18,10 @@ export interface AclDeletion extends ApiError {
 
 export class AclControl {
   readonly #image: MetadataImage
+  readonly #memory: MetadataMemory
 
-  constructor(image: MetadataImage) {
+  constructor(image: MetadataImage, memory: MetadataMemory) {
+    this.#memory = memory
     this.#image = image
   }
 
@@ -34,8 +37,11 @@ export class AclControl {
       if (!this.#image.acls.has(acl)) records.push({ kind: 'acl', ...acl })
       return NO_ERROR
     })
-    if (records.length <= MAX_CHANGES) return { records, response }
-    const error = failure('INVALID_REQUEST', `Cannot add more than ${MAX_CHANGES} ACLs at once.`)
+    const error =
+      records.length > MAX_CHANGES
+        ? failure('INVALID_REQUEST', `Cannot add more than ${MAX_CHANGES} ACLs at once.`)
+        : this.#memory.problemOf(records)
+    if (error === null) return { records, response }
     return { records: [], response: response.map(() => error) }
   }
 

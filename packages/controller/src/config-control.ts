@@ -5,6 +5,7 @@
 import { clientMetricsProblem, isClientMetricsList } from './client-metrics-control.ts'
 import type { EffectiveSettings } from './effective-settings.ts'
 import type { MetadataImage } from './image.ts'
+import type { MetadataMemory } from './metadata-memory.ts'
 import { minimumProblem, newMinimum } from './minimum-isr.ts'
 import { CONFIG_RESOURCE, type ConfigRecord, type MetadataRecord } from './records.ts'
 import {
@@ -49,8 +50,15 @@ export class ConfigControl {
   readonly #image: MetadataImage
   readonly #rules: ConfigRules
   readonly #settings: EffectiveSettings
+  readonly #memory: MetadataMemory
 
-  constructor(image: MetadataImage, rules: ConfigRules, settings: EffectiveSettings) {
+  constructor(
+    image: MetadataImage,
+    rules: ConfigRules,
+    settings: EffectiveSettings,
+    memory: MetadataMemory,
+  ) {
+    this.#memory = memory
     this.#image = image
     this.#rules = rules
     this.#settings = settings
@@ -65,6 +73,8 @@ export class ConfigControl {
       response.push(decided.error)
       for (const record of decided.records) records.push(record)
     }
+    const lack = this.#memory.problemOf(records)
+    if (lack !== null) return { records: [], response: response.map(() => lack) }
     if (validateOnly) return { records: [], response }
     return { records: [...records, ...newMinimum(this.#image, this.#settings, records)], response }
   }

@@ -5,6 +5,7 @@
 // object and builds a new one from snapshot and log (see docs/architecture.md). It calls `activate`
 // once the node leads, and `expire` at `nextDeadlineMs`. Times are monotonic milliseconds.
 
+import type { MemoryBudget } from '@weir/core'
 import { AclControl } from './acl-control.ts'
 import { BrokerControl } from './broker-control.ts'
 import { BrokerSessions } from './broker-sessions.ts'
@@ -15,6 +16,7 @@ import { FeatureControl } from './feature-control.ts'
 import { MetadataImage } from './image.ts'
 import { InternalTopics } from './internal-topics.ts'
 import { IsrControl } from './isr-control.ts'
+import { MetadataMemory } from './metadata-memory.ts'
 import { PartitionSweeps } from './partition-sweep.ts'
 import { ProducerIdControl } from './producer-id-control.ts'
 import { QuotaControl } from './quota-control.ts'
@@ -40,6 +42,8 @@ export interface ControllerOptions {
   readonly leaderRebalance?: () => LeaderRebalance
   /** Without them there are no delegation tokens. */
   readonly tokens?: () => TokenOptions
+  /** For settings, ACLs, quotas and credentials. Unlimited by default. */
+  readonly newMemoryBudget?: () => MemoryBudget
 }
 
 export interface LeaderRebalance {
@@ -69,6 +73,7 @@ export class Controller {
   readonly quotas: QuotaControl
   readonly scram: ScramControl
   readonly tokens: TokenControl
+  readonly #memory: MetadataMemory
   readonly #sessions: BrokerSessions
   readonly #sweeps: PartitionSweeps
   readonly #internalTopics: InternalTopics
@@ -79,6 +84,8 @@ export class Controller {
   constructor(options: ControllerOptions, image = new MetadataImage()) {
     this.image = image
     const { configRules } = options
+    const memory = new MetadataMemory(image, options.newMemoryBudget?.())
+    this.#memory = memory
     this.#sessions = new BrokerSessions({
       sessionTimeoutMs: options.sessionTimeoutMs ?? (() => SESSION_TIMEOUT_MS),
       resetGraceMs: options.resetGraceMs ?? (() => RESET_GRACE_MS),
@@ -87,9 +94,10 @@ export class Controller {
     const settings = new EffectiveSettings(image, configRules)
     this.#sweeps = new PartitionSweeps(image, settings, id => this.#sessions.has(id))
     this.#internalTopics = new InternalTopics(image, settings)
-    this.configs = new ConfigControl(image, configRules, settings)
+    this.configs = new ConfigControl(image, configRules, settings, memory)
     this.topics = new TopicControl(image, {
       configs: this.configs,
+      memory,
       defaults: options.topicDefaults,
       newUuid: options.newUuid,
       randomBelow: options.randomBelow,
@@ -105,10 +113,10 @@ export class Controller {
     })
     this.features = new FeatureControl(image, options.nodeId ?? 1, settings)
     this.producerIds = new ProducerIdControl(image)
-    this.acls = new AclControl(image)
-    this.quotas = new QuotaControl(image)
-    this.scram = new ScramControl(image)
-    this.tokens = new TokenControl(image, options.tokens ?? (() => NO_TOKENS))
+    this.acls = new AclControl(image, memory)
+    this.quotas = new QuotaControl(image, memory)
+    this.scram = new ScramControl(image, memory)
+    this.tokens = new TokenControl(image, options.tokens ?? (() => NO_TOKENS), memory)
     this.topics.addAll(image)
   }
 
@@ -162,6 +170,7 @@ export class Controller {
   /** Applies a record of the log. The only method that changes state. */
   replay(record: MetadataRecord): void {
     this.topics.replay(record)
+    this.#memory.replay(record)
     this.image.replay(record)
     this.brokers.replay(record)
     this.#internalTopics.replay(record)

@@ -8,6 +8,7 @@ import {
   quotaProblem,
 } from '@weir/security'
 import type { MetadataImage } from './image.ts'
+import type { MetadataMemory } from './metadata-memory.ts'
 import type { ClientQuotaRecord } from './records.ts'
 import { type ApiError, type Decision, failure, NO_ERROR } from './requests.ts'
 
@@ -20,8 +21,10 @@ export interface QuotaAlteration {
 
 export class QuotaControl {
   readonly #image: MetadataImage
+  readonly #memory: MetadataMemory
 
-  constructor(image: MetadataImage) {
+  constructor(image: MetadataImage, memory: MetadataMemory) {
+    this.#memory = memory
     this.#image = image
   }
 
@@ -34,6 +37,8 @@ export class QuotaControl {
       for (const record of this.#changes(alteration)) records.push(record)
       return NO_ERROR
     })
+    const lack = this.#memory.problemOf(records)
+    if (lack !== null) return { records: [], response: response.map(() => lack) }
     return { records: validateOnly ? [] : records, response }
   }
 

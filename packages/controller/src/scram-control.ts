@@ -10,6 +10,7 @@ import {
 } from '@weir/security'
 import { scramUserRecord } from './credentials.ts'
 import type { MetadataImage } from './image.ts'
+import type { MetadataMemory } from './metadata-memory.ts'
 import type { MetadataRecord } from './records.ts'
 import { type ApiError, type Decision, failure, NO_ERROR } from './requests.ts'
 
@@ -27,8 +28,10 @@ export interface ScramUpsertion extends ScramDeletion {
 
 export class ScramControl {
   readonly #image: MetadataImage
+  readonly #memory: MetadataMemory
 
-  constructor(image: MetadataImage) {
+  constructor(image: MetadataImage, memory: MetadataMemory) {
+    this.#memory = memory
     this.#image = image
   }
 
@@ -51,7 +54,11 @@ export class ScramControl {
     }
     for (const deletion of deletions) add(deletion.name, this.#delete(deletion))
     for (const upsertion of upsertions) add(upsertion.name, upsert(upsertion))
-    return { records: [...byUser.values()], response }
+    const records = [...byUser.values()]
+    const lack = this.#memory.problemOf(records)
+    if (lack === null) return { records, response }
+    for (const name of byUser.keys()) response.set(name, lack)
+    return { records: [], response }
   }
 
   #delete({ name, mechanism: code }: ScramDeletion): ApiError | MetadataRecord {

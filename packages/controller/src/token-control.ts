@@ -9,6 +9,7 @@ import {
   tokenHmac,
 } from '@weir/security'
 import type { MetadataImage } from './image.ts'
+import type { MetadataMemory } from './metadata-memory.ts'
 import type { DelegationTokenRecord, MetadataRecord } from './records.ts'
 import type { Decision } from './requests.ts'
 
@@ -44,6 +45,7 @@ export type TokenFailure =
   | 'DELEGATION_TOKEN_NOT_FOUND'
   | 'DELEGATION_TOKEN_OWNER_MISMATCH'
   | 'DELEGATION_TOKEN_EXPIRED'
+  | 'POLICY_VIOLATION'
 
 export interface TokenChange {
   readonly hmac: Buffer
@@ -55,9 +57,11 @@ export interface TokenChange {
 export class TokenControl {
   readonly #image: MetadataImage
   readonly #options: () => TokenOptions
+  readonly #memory: MetadataMemory
   #sweepAtMs = 0
 
-  constructor(image: MetadataImage, options: () => TokenOptions) {
+  constructor(image: MetadataImage, options: () => TokenOptions, memory: MetadataMemory) {
+    this.#memory = memory
     this.#image = image
     this.#options = options
   }
@@ -74,6 +78,7 @@ export class TokenControl {
       renewers,
       ...newTokenTimes(nowMs, maxLifetimeMs, limits),
     }
+    if (this.#memory.problemOf([record]) !== null) return refused('POLICY_VIOLATION')
     return { records: [record], response: record }
   }
 

@@ -6,6 +6,7 @@
 import { ZERO_UUID } from '@weir/core'
 import { CONFIG_RESOURCE_TOPIC, type ConfigControl } from './config-control.ts'
 import type { MetadataImage, TopicImage } from './image.ts'
+import type { MetadataMemory } from './metadata-memory.ts'
 import { placeReplicas } from './placement.ts'
 import { LEADER_RECOVERED, type MetadataRecord, type PartitionRecord } from './records.ts'
 import {
@@ -35,6 +36,7 @@ export interface TopicDefaults {
 
 export interface TopicControlOptions {
   readonly configs: ConfigControl
+  readonly memory: MetadataMemory
   readonly defaults: () => TopicDefaults
   readonly newUuid: () => string
   /** Returns an integer in [0, limit). */
@@ -116,6 +118,9 @@ export class TopicControl {
         replicationFactor: replicas[0]?.length ?? 0,
       })
     }
+    const lack = this.#options.memory.problemOf(records)
+    if (lack !== null)
+      return { records: [], response: response.map(({ name }) => notCreated(name, lack)) }
     return { records: validateOnly ? [] : records, response }
   }
 

@@ -1,4 +1,4 @@
-// The shares of a node's heap that the state of its coordinators may take.
+// The shares of a node's heap that the state which clients create may take.
 
 import { type Env, MemoryBudget } from '@weir/core'
 import type { GroupBudgets } from '@weir/groups'
@@ -11,6 +11,10 @@ export const MEMBERS_HEAP_PERCENT = 20
 export const TRANSACTIONS_HEAP_PERCENT = 10
 /** @limit Queues | Estimated memory of a broker's share sessions: 200 bytes per partition | % of the heap | ShareFetch fails with SHARE_SESSION_LIMIT_REACHED, and the client tries again. */
 export const SHARE_SESSIONS_HEAP_PERCENT = 5
+/** @limit Kafka protocol | Estimated memory of the producer ids in a broker's partitions: 600 bytes per id and partition | % of the heap | Batches with a producer id that is new to their partition get POLICY_VIOLATION until others expire (`producer.id.expiration.ms`). */
+export const PRODUCERS_HEAP_PERCENT = 30
+/** @limit Kafka protocol | Estimated memory of settings, ACLs, quotas, SCRAM users and delegation tokens in the active controller: about 500 bytes per setting, and 1 KB for each of the others | % of the heap | Requests that add to them get POLICY_VIOLATION. */
+export const METADATA_HEAP_PERCENT = 20
 
 export function groupBudgets(env: Env): GroupBudgets {
   return {
@@ -25,4 +29,12 @@ export function transactionBudget(env: Env): MemoryBudget {
 
 export function shareSessionBudget(env: Env): MemoryBudget {
   return MemoryBudget.ofHeap(env, SHARE_SESSIONS_HEAP_PERCENT, 'share sessions')
+}
+
+export function producerBudget(env: Env): MemoryBudget {
+  return MemoryBudget.ofHeap(env, PRODUCERS_HEAP_PERCENT, 'producer ids')
+}
+
+export function metadataBudget(env: Env): MemoryBudget {
+  return MemoryBudget.ofHeap(env, METADATA_HEAP_PERCENT, 'settings, ACLs, quotas and credentials')
 }

@@ -4,14 +4,16 @@
 import type { ControllerOptions } from '@weir/controller'
 import type { Env } from '@weir/core'
 import { settingRules } from '@weir/settings'
+import { metadataBudget } from '../limits/heap-shares.ts'
 import type { NodeSettings } from '../metadata/node-settings.ts'
 
 /** `settings` is called later only: the node's settings are made with the controller's metadata. */
 export function controllerOptions(
-  { random, clock }: Env,
+  env: Env,
   nodeId: number,
   settings: () => NodeSettings,
 ): ControllerOptions {
+  const { random, clock } = env
   return {
     nodeId,
     newUuid: () => random.uuid(),
@@ -21,6 +23,7 @@ export function controllerOptions(
       replicationFactor: settings().get('default.replication.factor'),
     }),
     configRules: settingRules(() => settings().current),
+    newMemoryBudget: () => metadataBudget(env),
     sessionTimeoutMs: () => settings().get('broker.session.timeout.ms'),
     tokens: () => ({
       secretKey: settings().get('delegation.token.secret.key'),

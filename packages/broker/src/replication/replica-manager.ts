@@ -7,6 +7,8 @@
 import type { MetadataDelta, MetadataImage, PartitionImage, TopicImage } from '@weir/controller'
 import { assert, type Env, type Timer } from '@weir/core'
 import type { Log, LogManager } from '@weir/log'
+import { producerBudget } from '../limits/heap-shares.ts'
+import { ProducerMemory } from '../limits/producer-memory.ts'
 import { ReplicationQuota } from '../limits/replication-quota.ts'
 import { TurnBudget } from '../limits/turn-budget.ts'
 import { IdMemory } from '../partition/id-table.ts'
@@ -75,6 +77,7 @@ export class ReplicaManager {
   readonly leaderQuota: ReplicationQuota
   readonly traffic = new TopicTraffic()
   readonly writers = new RecordWriters()
+  readonly producerMemory: ProducerMemory
   /** Limits the validation of produced batches per turn. */
   readonly appendTurns: TurnBudget
   /** How often a partition led here lost and gained ISR members. */
@@ -101,6 +104,7 @@ export class ReplicaManager {
       remove: partition => this.#removePartition(partition),
     })
     const all = () => this.partitions()
+    this.producerMemory = new ProducerMemory(env.clock, producerBudget(env), all)
     this.#isrSweeper = new IsrSweeper(env.clock, all, each => each.sweepIsr())
     this.#brokerChanges = new IsrSweeper(env.clock, all, each => each.brokersChanged())
     const { nodeId, replication: links } = options

@@ -251,6 +251,16 @@ export class Log {
     return state.guards.take(first, state.context.env.clock.nowMs())
   }
 
+  /** The producer ids that are in memory; none before they are loaded. */
+  get producerCount(): number {
+    return this.#state.producers?.size ?? 0
+  }
+
+  /** False while the producer ids are not loaded, which the next append does. */
+  isNewProducer(producerId: number): boolean {
+    return this.#state.producers?.has(producerId) === false
+  }
+
   activeProducers(): ActiveProducer[] {
     const state = this.#state
     if (state.producers === null && !loadProducersSync(state)) return []

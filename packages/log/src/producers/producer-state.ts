@@ -87,6 +87,10 @@ export class ProducerState {
     return this.#producers.size
   }
 
+  has(producerId: number): boolean {
+    return this.#producers.has(producerId)
+  }
+
   data(): ProducerStateData {
     return { entries: [...this.#producers.values()], undecided: this.#unstable?.undecided() ?? [] }
   }

@@ -305,6 +305,11 @@ class ProduceOperation implements AckWaiter, Producer {
       this.#refuse(slot, partition, lack, null)
       return
     }
+    const { producerMemory } = replicaManager
+    if (!producerMemory.admits(partition.log, batchProducerId(records, 0))) {
+      this.#refuse(slot, partition, 'POLICY_VIOLATION', producerMemory.refusal)
+      return
+    }
     const guard = this.#guards?.get(slot) ?? null
     const outcome = appendProduced(partition, records, env.clock.nowMs(), guard)
     if (outcome.kind === 'failed') {
