@@ -7,7 +7,7 @@ const PARTITIONS = 50
 
 export const prepare = ({ createTopic }) => createTopic('t', { partitionCount: PARTITIONS })
 
-export async function run(node) {
+export async function flood(node, count) {
   const topicId = await topicIdOf(node, 't')
   const produce = async round => {
     const partitionData = Array.from({ length: PARTITIONS }, (_, index) => {
@@ -29,5 +29,8 @@ export async function run(node) {
     })
     return responses[0].partitionResponses[0].errorCode
   }
-  return expectErrors(await tally(1_000_000 / PARTITIONS, produce, 4), 'NONE', 'POLICY_VIOLATION')
+  return await tally(count / PARTITIONS, produce, 4)
 }
+
+export const run = async node =>
+  expectErrors(await flood(node, 1_000_000), 'NONE', 'POLICY_VIOLATION')

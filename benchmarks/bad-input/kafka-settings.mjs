@@ -6,9 +6,9 @@ export const title = 'settings for 10,000 groups with ids of 32 KB'
 
 const GROUP_RESOURCE = 32
 
-export async function run(node) {
+export async function flood(node, count) {
   const alter = async index => {
-    const configs = [{ name: 'weir.share.paused', configOperation: 0, value: 'true' }]
+    const configs = [{ name: 'share.auto.offset.reset', configOperation: 0, value: 'earliest' }]
     const resources = [{ resourceType: GROUP_RESOURCE, resourceName: longId(index), configs }]
     const { responses } = await callNode(node, incrementalAlterConfigsApi, {
       resources,
@@ -16,5 +16,7 @@ export async function run(node) {
     })
     return responses[0].errorCode
   }
-  return expectErrors(await tally(10_000, alter, 4), 'NONE', 'POLICY_VIOLATION')
+  return await tally(count, alter, 4)
 }
+
+export const run = async node => expectErrors(await flood(node, 10_000), 'NONE', 'POLICY_VIOLATION')

@@ -42,7 +42,7 @@ t.test('metadata with long names is refused at the limit, and can still be remov
   } as const
   t.match(controller.acls.create([acl]), {
     records: { length: 0 },
-    response: [{ message: /limit of 40000 bytes/ }],
+    response: [{ message: /up to 40000 bytes/ }],
   })
   const user = {
     name: LONG,

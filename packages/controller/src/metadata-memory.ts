@@ -94,7 +94,7 @@ export class MetadataMemory {
       if (found !== null) growth += this.#growthOf(found)
     }
     if (this.#budget.admits(growth)) return null
-    const message = `Settings, ACLs, quotas and credentials would exceed the controller's limit of ${this.#budget.limitBytes} bytes of memory.`
+    const message = `The controller has no memory left for settings, ACLs, quotas and credentials, which may take up to ${this.#budget.limitBytes} bytes.`
     return failure('POLICY_VIOLATION', message)
   }
 

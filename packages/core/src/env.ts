@@ -11,8 +11,15 @@ export interface Env {
   readonly net: Net
   readonly workers: Workers
   readonly log: Logger
-  /** The size to which the JavaScript heap may grow. Memory budgets are unlimited without it. */
-  readonly heapLimitBytes?: number
+  /** Memory budgets are unlimited without it. */
+  readonly heap?: Heap
+}
+
+export interface Heap {
+  /** The size to which the JavaScript heap may grow. */
+  readonly limitBytes: number
+  /** The memory budgets in this heap, by name, which also have a common limit. */
+  readonly budgets: Map<string, { readonly usedBytes: number }>
 }
 
 export interface Clock {

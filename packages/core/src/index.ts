@@ -64,7 +64,7 @@ export { JsonDepthError, JsonMeter } from './http/json-meter.ts'
 export { MEMORY_PER_BODY_BYTE, type MemoryClaim } from './http/memory-budget.ts'
 export { findRoute, pathSegments, routesOf } from './http/routes.ts'
 export { LogThrottle } from './log-throttle.ts'
-export { MemoryAccount, MemoryBudget, shortText, textBytes } from './memory-budget.ts'
+export { heapBudget, MemoryAccount, MemoryBudget, shortText, textBytes } from './memory-budget.ts'
 export { ownTurn } from './own-turn.ts'
 export { type RoundOptions, Rounds } from './rounds.ts'
 export {

@@ -1,7 +1,7 @@
 // Bounds the estimated memory of one kind of state that clients create. The owner asks `admits` before it takes
 // something new, and counts what it holds. Counting never fails, so stored state always loads, even past the limit.
 
-import type { Env } from './env.ts'
+import type { Env, Heap } from './env.ts'
 import { LogThrottle } from './log-throttle.ts'
 
 /** V8 keeps ASCII text in one byte per character, and other text in up to two. */
@@ -14,37 +14,65 @@ export function shortText(text: string, maxChars = 300): string {
   return text.length <= maxChars ? text : Buffer.from(text.slice(0, maxChars)).toString()
 }
 
+/** @limit Kafka protocol | Groups, members, transactional ids, producer ids, share sessions and controller metadata together | % of the heap | Requests are refused as if their own limit was reached. */
+const ALL_BUDGETS_HEAP_PERCENT = 55
+
 export class MemoryBudget {
   readonly limitBytes: number
   usedBytes = 0
-  readonly #onRefusal: () => void
 
-  constructor(limitBytes = Number.POSITIVE_INFINITY, onRefusal: () => void = () => undefined) {
+  constructor(limitBytes = Number.POSITIVE_INFINITY) {
     this.limitBytes = limitBytes
-    this.#onRefusal = onRefusal
-  }
-
-  /** A budget of `percent` of the heap, whose refusals are logged. `what` names the state in the log. */
-  static ofHeap(env: Env, percent: number, what: string): MemoryBudget {
-    const log = new LogThrottle(env.clock, env.log)
-    const heapBytes = env.heapLimitBytes ?? Number.POSITIVE_INFINITY
-    const limitBytes = Math.floor((heapBytes * percent) / 100)
-    const budget = new MemoryBudget(limitBytes, () =>
-      log.warn(`refused a request: the memory for ${what} is limited to ${percent}% of the heap`, {
-        limitBytes,
-        usedBytes: budget.usedBytes,
-        hint: 'NODE_OPTIONS=--max-old-space-size=MB raises the limit',
-      }),
-    )
-    return budget
   }
 
   /** Whether the state may grow by `bytes`. It may always stay the same or shrink. */
   admits(bytes: number): boolean {
-    if (bytes <= 0 || this.usedBytes + bytes <= this.limitBytes) return true
-    this.#onRefusal()
+    return bytes <= 0 || this.usedBytes + bytes <= this.limitBytes
+  }
+}
+
+class HeapBudget extends MemoryBudget {
+  readonly #heap: Heap
+  readonly #log: LogThrottle
+  readonly #percent: number
+  readonly #what: string
+
+  constructor(heap: Heap, log: LogThrottle, percent: number, what: string) {
+    super(Math.floor((heap.limitBytes * percent) / 100))
+    this.#heap = heap
+    this.#log = log
+    this.#percent = percent
+    this.#what = what
+    heap.budgets.set(what, this)
+  }
+
+  override admits(bytes: number): boolean {
+    if (bytes <= 0) return true
+    if (!super.admits(bytes)) return this.#refuse(this.#what, this.#percent)
+    let allBytes = bytes
+    for (const { usedBytes } of this.#heap.budgets.values()) allBytes += usedBytes
+    if (100 * allBytes <= this.#heap.limitBytes * ALL_BUDGETS_HEAP_PERCENT) return true
+    return this.#refuse('the state of all clients', ALL_BUDGETS_HEAP_PERCENT)
+  }
+
+  #refuse(what: string, percent: number): false {
+    const used = [...this.#heap.budgets].map(([name, { usedBytes }]) => `${name}: ${usedBytes}`)
+    this.#log.warn(
+      `refused a request: the memory for ${what} is limited to ${percent}% of the heap`,
+      {
+        limitBytes: Math.floor((this.#heap.limitBytes * percent) / 100),
+        usedBytes: used.join('; '),
+        hint: 'NODE_OPTIONS=--max-old-space-size=MB raises the limit',
+      },
+    )
     return false
   }
+}
+
+/** A budget of `percent` of the heap, whose refusals are logged. It replaces an earlier one with the name `what`. */
+export function heapBudget({ heap, clock, log }: Env, percent: number, what: string): MemoryBudget {
+  if (heap === undefined) return new MemoryBudget()
+  return new HeapBudget(heap, new LogThrottle(clock, log), percent, what)
 }
 
 /** The part of a budget that one owner uses, and returns all at once when it is closed. */

@@ -169,6 +169,6 @@ export class GroupMemory {
 }
 
 function full(what: string, { budget }: MemoryAccount): MemoryProblem {
-  const message = `The coordinator has reached its limit of ${budget.limitBytes} bytes of memory for ${what}.`
+  const message = `The coordinator has no memory left for ${what}, which may take up to ${budget.limitBytes} bytes.`
   return { error: 'GROUP_MAX_SIZE_REACHED', message }
 }

@@ -1,6 +1,6 @@
 // The shares of a node's heap that the state which clients create may take.
 
-import { type Env, MemoryBudget } from '@weir/core'
+import { type Env, heapBudget, type MemoryBudget } from '@weir/core'
 import type { GroupBudgets } from '@weir/groups'
 
 /** @limit Groups | Estimated memory of a broker's groups and committed offsets: about 1.5 KB per group, 250 bytes and the metadata per offset, and 1 KB per partition of a share group | % of the heap | New groups get GROUP_MAX_SIZE_REACHED, and commits that add to the memory get INVALID_COMMIT_OFFSET_SIZE. Existing offsets can still be advanced. */
@@ -18,23 +18,23 @@ export const METADATA_HEAP_PERCENT = 20
 
 export function groupBudgets(env: Env): GroupBudgets {
   return {
-    stored: MemoryBudget.ofHeap(env, GROUPS_HEAP_PERCENT, 'groups and offsets'),
-    members: MemoryBudget.ofHeap(env, MEMBERS_HEAP_PERCENT, 'group members'),
+    stored: heapBudget(env, GROUPS_HEAP_PERCENT, 'groups and offsets'),
+    members: heapBudget(env, MEMBERS_HEAP_PERCENT, 'group members'),
   }
 }
 
 export function transactionBudget(env: Env): MemoryBudget {
-  return MemoryBudget.ofHeap(env, TRANSACTIONS_HEAP_PERCENT, 'transactional ids')
+  return heapBudget(env, TRANSACTIONS_HEAP_PERCENT, 'transactional ids')
 }
 
 export function shareSessionBudget(env: Env): MemoryBudget {
-  return MemoryBudget.ofHeap(env, SHARE_SESSIONS_HEAP_PERCENT, 'share sessions')
+  return heapBudget(env, SHARE_SESSIONS_HEAP_PERCENT, 'share sessions')
 }
 
 export function producerBudget(env: Env): MemoryBudget {
-  return MemoryBudget.ofHeap(env, PRODUCERS_HEAP_PERCENT, 'producer ids')
+  return heapBudget(env, PRODUCERS_HEAP_PERCENT, 'producer ids')
 }
 
 export function metadataBudget(env: Env): MemoryBudget {
-  return MemoryBudget.ofHeap(env, METADATA_HEAP_PERCENT, 'settings, ACLs, quotas and credentials')
+  return heapBudget(env, METADATA_HEAP_PERCENT, 'settings, ACLs, quotas and credentials')
 }

@@ -44,6 +44,6 @@ export class ProducerMemory {
   }
 
   get refusal(): string {
-    return `the broker has reached its limit of ${this.#budget.limitBytes} bytes of memory for producer ids; they expire after producer.id.expiration.ms`
+    return `the broker has no memory left for producer ids, which may take up to ${this.#budget.limitBytes} bytes; they expire after producer.id.expiration.ms`
   }
 }

@@ -29,6 +29,6 @@ export function createNodeEnv(options: NodeEnvOptions = {}): NodeEnv {
     net: new NodeNet(log),
     workers: new NodeWorkers(options.workerThreads),
     log,
-    heapLimitBytes: getHeapStatistics().heap_size_limit,
+    heap: { limitBytes: getHeapStatistics().heap_size_limit, budgets: new Map() },
   }
 }
