@@ -50,6 +50,7 @@ export const MUTATIONS = [
   ['snapshots: those that a truncation needs stay', 'log/snapshot-upkeep', 'Math.min(state.highWatermark, state.syncedEndOffset,', 'Math.min(state.syncedEndOffset,', 'log/snapshot-upkeep'],
   ['snapshots: producers of deleted segments are kept', 'log/log-delete', 'await snapshotBeforeDeletion(state, segments)', 'void 0', 'log/snapshot-upkeep'],
   ['snapshots: none is used in the cleaned part', 'log/producer-files', 'Math.max(bounds.startOffset, cleanedEnd)', 'bounds.startOffset', 'log/snapshot-upkeep'],
+  ['sync: the first file of an empty segment after a clean stop', 'log/segment/segment', 'segment.isEntrySynced = summary.bytes > 0', 'segment.isEntrySynced = true', 'log/log-sync'],
   ['checkpoint: not written for every segment', 'log/log-checkpoint', 'if (isDue)', 'if (true)', 'log/log-checkpoint'],
   ['log: an append below the latest epoch of the log is fenced', 'log/log-append', 'if (options.leaderEpoch < latestEpoch)', 'if (false)', 'log/log'],
   ['log: replicated batch below the end refused', 'log/log-append', 'if (baseOffset < expected)', 'if (false)', 'broker/replication/follower-rules'],

@@ -89,7 +89,8 @@ export class Segment {
     segment.offsetIndexCrc = summary.offsetIndexCrc
     segment.timeIndexCrc = summary.timeIndexCrc
     segment.transactionIndexCrc = summary.transactionIndexCrc
-    segment.isEntrySynced = true
+    // An empty segment may have no file yet. Its entry is synced when it gets one.
+    segment.isEntrySynced = summary.bytes > 0
     return segment
   }
 

@@ -253,7 +253,12 @@ class Life {
 
   restart(n: number): void {
     const target = this.#log.logEndOffset + n
-    if (this.#cuts === 0) this.#cut('restart', 0, log => log.truncateFullyAndStartAt(target))
+    if (this.#cuts > 0) return
+    this.#cut('restart', 0, async log => {
+      await log.truncateFullyAndStartAt(target)
+      // No record is left, including those below the new start.
+      if (log === this.#log && !log.isOffline) this.#values.clear()
+    })
   }
 
   deleteRecords(n: number): void {
