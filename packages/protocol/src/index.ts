@@ -14,6 +14,7 @@ export {
   consumerProtocolSubscription,
 } from './embedded/consumer-protocol.ts'
 export { defaultPrincipalData } from './embedded/principal-data.ts'
+export { EncodeError } from './encode-error.ts'
 export {
   type ErrorName,
   errorCode,

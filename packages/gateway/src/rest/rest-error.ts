@@ -2,7 +2,7 @@
 
 import { ClientError, isPassing } from '@weir/client'
 import { HttpError } from '@weir/core'
-import { type ErrorName, KafkaError } from '@weir/protocol'
+import { EncodeError, type ErrorName, KafkaError } from '@weir/protocol'
 import { DataError, SchemaError } from '@weir/schemas'
 import { AccessError } from '../access/subject-rights.ts'
 import { LoginError } from '../access/users.ts'
@@ -63,7 +63,8 @@ export function restErrorOf(error: unknown, isSecond = false): RestError | null 
   if (error instanceof RestError) return error
   if (error instanceof HttpError) return new RestError(error.status, error.status, error.message)
   if (error instanceof RegistryError) return new RestError(error.status, error.code, error.message)
-  if (error instanceof DataError || error instanceof SchemaError) {
+  // EncodeError: a text or number of the request does not fit into the Kafka protocol.
+  if (error instanceof DataError || error instanceof SchemaError || error instanceof EncodeError) {
     return new RestError(...BAD_REQUEST, error.message)
   }
   if (error instanceof AccessError) return new RestError(403, 40301, error.message)

@@ -57,7 +57,11 @@ function partitionsIn(body: JsonObject, name = 'partitions'): TopicPartition[] {
 function offsetsIn(body: JsonObject): StartPosition[] {
   return objectsIn(body, 'offsets').map(each => {
     const topic = textIn(each, 'topic') ?? ''
-    return { topic, partition: numberIn(each, 'partition'), offset: numberIn(each, 'offset') }
+    const offset = numberIn(each, 'offset')
+    // A commit adds 1.
+    if (Math.abs(offset) >= Number.MAX_SAFE_INTEGER)
+      throw badRequest(`offset ${offset} is out of range`)
+    return { topic, partition: numberIn(each, 'partition'), offset }
   })
 }
 
