@@ -265,7 +265,31 @@ function sizeOf({ key, value, headers }: FoundRecord): number {
   return headers.reduce((sum, each) => sum + each.key.length + of(each.value), of(key) + of(value))
 }
 
-/** The headers together may have `maxValueBytes`, or 1 MiB if that is more. */
+/** The first headers, which together may have `maxValueBytes`, or 1 MiB if that is more. */
+function foundHeaders(
+  all: DecodedRecord['headers'],
+  maxValueBytes: number,
+): FoundRecord['headers'] {
+  if (all.length === 0) return []
+  let room = Math.max(maxValueBytes, LEAST_HEADER_BYTES)
+  let valueBytes = 0
+  const kept = all.filter(({ key, value }) => {
+    const bytes = Math.min(value?.length ?? 0, maxValueBytes)
+    room -= key.length + bytes
+    if (room >= 0) valueBytes += bytes
+    return room >= 0
+  })
+  // One copy for all values: each buffer that passes between threads costs the receiver time.
+  const copy = new Uint8Array(valueBytes)
+  let at = 0
+  return kept.map(({ key, value }) => {
+    if (value === null) return { key, value }
+    const start = copy.subarray(at, at + Math.min(value.length, maxValueBytes))
+    at += value.copy(start)
+    return { key, value: { start, byteLength: value.length } }
+  })
+}
+
 export function foundRecord(
   record: DecodedRecord,
   maxValueBytes: number,
@@ -277,13 +301,7 @@ export function foundRecord(
     const start = Uint8Array.prototype.slice.call(bytes, 0, maxValueBytes)
     return { start, byteLength: bytes.length }
   }
-  const headers: FoundRecord['headers'][number][] = []
-  let room = Math.max(maxValueBytes, LEAST_HEADER_BYTES)
-  for (const { key, value } of record.headers) {
-    room -= key.length + Math.min(value?.length ?? 0, maxValueBytes)
-    if (room < 0 || headers.length >= maxHeaders) break
-    headers.push({ key, value: found(value) })
-  }
+  const headers = foundHeaders(record.headers.slice(0, maxHeaders), maxValueBytes)
   return {
     offset: record.offset,
     timestamp: record.timestamp,

@@ -63,10 +63,14 @@ export function shownBytes(found: FoundBytes | null): ShownBytes | null {
 function textOf(bytes: Uint8Array, isCut: boolean): string | null {
   // A cut may go through a character.
   const ends = isCut ? MAX_CHARACTER_BYTES : 1
+  const whole = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  if (whole.includes(0)) return null
+  // This is several times as fast as the strict decoder, and marks what it cannot decode.
+  const text = whole.toString()
+  if (!text.includes('\ufffd')) return text
   for (let less = 0; less < ends; less++) {
     try {
-      const text = strict.decode(bytes.subarray(0, bytes.length - less))
-      return text.includes('\0') ? null : text
+      return strict.decode(bytes.subarray(0, bytes.length - less))
     } catch {
       // Not up to here.
     }

@@ -10,9 +10,9 @@ import { bytesToRead, withSchemas } from './schemas.ts'
 import { topicOf } from './topic.ts'
 
 const SHOWN_BYTES = 20_000
-/** @limit Console | Key or value that is shown in full | bytes | The beginning is shown and marked as cut. With a heap below 2 GiB the limit is lower, down to 2 MiB. */
+/** @limit Console | Key or value that is shown in full | bytes | The beginning is shown and marked as cut. With a heap below 2 GiB the limit is lower, down to 1 MiB. */
 export const ALL_BYTES = 64 * 1024 * 1024
-const LEAST_ALL_BYTES = 2 * 1024 * 1024
+const LEAST_ALL_BYTES = 1024 * 1024
 
 export async function recordAt(call: ApiCall): Promise<HttpResponse> {
   const isAll = call.query.get('all') === '1'
