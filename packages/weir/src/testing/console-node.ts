@@ -43,7 +43,7 @@ export async function startConsoleNode(
   const disk = new MemoryDisk(() => real.clock.nowMs())
   const env = {
     ...real,
-    heapLimitBytes,
+    heap: { limitBytes: heapLimitBytes, budgets: new Map() },
     disk,
     workers: new InlineWorkers({ disk, clock: real.clock }),
   }
