@@ -17,7 +17,7 @@ import { join } from 'node:path'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
 import { Cluster, createTopics, Producer, parseAddresses } from '../packages/client/dist/index.js'
 import { createNodeEnv } from '../packages/core/dist/node/index.js'
-import { ClusterControl } from '../scripts/cluster-control.mjs'
+import { ClusterControl } from '../scripts/lib/cluster-control.mjs'
 
 const MAX_RESIDENT_MB = 500
 const MAX_HELD_MS = 100

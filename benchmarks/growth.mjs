@@ -13,7 +13,7 @@ import { once } from 'node:events'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { showHelp } from '../scripts/options.mjs'
+import { showHelp } from '../scripts/lib/options.mjs'
 import { prepare } from '../scripts/prepare.mjs'
 
 const FACTOR = 10

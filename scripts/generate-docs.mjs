@@ -6,8 +6,8 @@
 // name the versions that the table has (exit code 1 if not).
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { pagesWithFigures } from './bench-tables.mjs'
-import { limitsPage } from './limits-page.mjs'
+import { pagesWithFigures } from '../benchmarks/bench-tables.mjs'
+import { limitsPage } from './lib/limits-page.mjs'
 import { prepare, ROOT } from './prepare.mjs'
 
 if (!process.argv.includes('--no-build')) await prepare()

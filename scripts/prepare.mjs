@@ -62,7 +62,7 @@ async function build() {
   for (const name of readdirSync(join(ROOT, 'packages'))) {
     removeOrphans(join(ROOT, 'packages', name, 'src'), join(ROOT, 'packages', name, 'dist'))
   }
-  const { transpile } = await import('./transpile.mjs')
+  const { transpile } = await import('./lib/transpile.mjs')
   const problems = transpile(ROOT)
   if (problems.length > 0) {
     console.error(problems.join('\n'))

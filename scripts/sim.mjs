@@ -17,7 +17,7 @@
 // `--cluster --planted`, `--shares --planted` and `--transactions --planted`; `--bug NAME` for one of them.
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { showHelp } from './options.mjs'
+import { showHelp } from './lib/options.mjs'
 import { prepare, ROOT } from './prepare.mjs'
 
 const words = process.argv.slice(2)

@@ -2,7 +2,7 @@
 // signals reach the broker itself.
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import './end-with-npm.mjs'
+import './lib/end-with-npm.mjs'
 import { prepare, ROOT } from './prepare.mjs'
 
 await prepare()

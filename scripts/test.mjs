@@ -6,12 +6,12 @@ import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join, relative, resolve, sep } from 'node:path'
 import { createInterface } from 'node:readline'
-import { showHelp } from './options.mjs'
+import { showHelp } from './lib/options.mjs'
 import { prepare, ROOT } from './prepare.mjs'
 
 /** Begins the name of the test that a worker puts after those of each file. */
 const END = 'end of '
-const WORKER = join(ROOT, 'scripts', 'test-worker.mjs')
+const WORKER = join(ROOT, 'scripts', 'lib', 'test-worker.mjs')
 /** Ends a file that hangs; a busy machine needs minutes for some. */
 const MAX_FILE_MS = 600_000
 /** Files that take longer are shown with their time. */
@@ -95,7 +95,7 @@ class TestProcess {
   constructor(script, args, timeoutSeconds) {
     this.#child = fork(script, args, {
       cwd: ROOT,
-      execArgv: ['--import', './scripts/test-setup.mjs'],
+      execArgv: ['--import', './scripts/lib/test-setup.mjs'],
       env: {
         ...process.env,
         TAP_TIMEOUT: String(timeoutSeconds),

@@ -14,9 +14,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { Cluster, groupLag, parseAddresses } from '../../packages/client/dist/index.js'
 import { createNodeEnv } from '../../packages/core/dist/node/index.js'
-import { ClusterControl } from '../cluster-control.mjs'
-import { freePort } from '../free-port.mjs'
-import { readOptions } from '../options.mjs'
+import { ClusterControl } from '../lib/cluster-control.mjs'
+import { freePort } from '../lib/free-port.mjs'
+import { readOptions } from '../lib/options.mjs'
 import { writeLogs } from './logs.mjs'
 
 const WAIT_MS = 30_000

@@ -60,7 +60,7 @@ t.test(
   'npm start: the node ends when npm is killed',
   { skip: process.platform === 'win32' },
   async t => {
-    const module = new URL('../../../scripts/end-with-npm.mjs', import.meta.url).href
+    const module = new URL('../../../scripts/lib/end-with-npm.mjs', import.meta.url).href
     const env = { ...process.env, npm_lifecycle_event: 'start', SCRIPT: STARTED_BY_NPM }
     // As npm's shell, this one stays the parent of the program.
     const line = `"${process.execPath}" --input-type=module -e "$SCRIPT" ${module}; true`

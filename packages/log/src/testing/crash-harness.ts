@@ -1,7 +1,7 @@
 // Runs a scripted use of a log with power failures, and checks the result: synced data exists, all
 // existing data was appended, and only unsynced data may be damaged.
 //
-// Used by the tests (some crash points) and by scripts/crash-points.mjs (all of them).
+// Used by the tests (some crash points) and by scripts/crash/log-power-failures.mjs (all of them).
 
 import { SimRandom } from '@weir/core/sim'
 import type { LogConfig } from '../log-types.ts'

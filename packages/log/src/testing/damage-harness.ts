@@ -1,7 +1,7 @@
 // Damages one place of a log with files of every kind, and opens it again. It may serve only what
 // was appended, or an error, and the start itself never fails.
 //
-// Used by damage.test.ts (a sample) and scripts/damage.mjs (every bit and every truncation).
+// Used by damage.test.ts (a sample) and scripts/crash/log-damage.mjs (every bit and every truncation).
 
 import { SimRandom, type Simulation, Simulation as World_ } from '@weir/core/sim'
 import { LogManager } from '../store/log-manager.ts'
