@@ -1,4 +1,5 @@
 // The brokers that the benchmark starts itself: Weir's nodes and, where its jars are, Apache Kafka's.
+
 import { spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
@@ -6,7 +7,7 @@ import { mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { join } from 'node:path'
 import { freePort } from '../scripts/lib/free-port.mjs'
 import { DELETE_AT_ONCE, prepareKafkaNodes } from '../scripts/lib/kafka-peer.mjs'
-import { ROOT } from '../scripts/prepare.mjs'
+import { startArguments } from '../scripts/lib/node-process.mjs'
 
 /** Everything a cluster needs is prepared first, so that its start can be timed alone. */
 export class BenchBrokers {
@@ -32,7 +33,6 @@ export class BenchBrokers {
     }
     const keys = await this.#keys()
     const voters = ports.map(node => `${node.id}@127.0.0.1:${node.controllerPort}`).join()
-    const program = join(ROOT, 'packages', 'weir', 'bin', 'weir.js')
     const commands = ports.map(({ id, port, controllerPort, tlsPort }) => {
       const listeners = `PLAINTEXT://127.0.0.1:${port},SSL://127.0.0.1:${tlsPort},CONTROLLER://127.0.0.1:${controllerPort}`
       const given = [
@@ -41,11 +41,9 @@ export class BenchBrokers {
         `ssl.keystore.location=${keys.file}`,
         DELETE_AT_ONCE,
         ...settings,
-      ].flatMap(setting => ['--set', setting])
-      const identity = ['--node-id', String(id), '--voters', voters]
-      const rest = ['--data-dir', join(directory, String(id)), '--http', 'off']
-      const args = [program, 'start', ...given, ...identity, ...rest]
-      return { command: process.execPath, args }
+      ]
+      const flags = { 'node-id': id, voters, 'data-dir': join(directory, String(id)), http: 'off' }
+      return { command: process.execPath, args: startArguments(flags, given) }
     })
     const tls = { bootstrap: addresses(ports.map(({ tlsPort }) => tlsPort)), ca: keys.ca }
     return { name, directory, ports: ports.map(({ port }) => port), commands, tls }

@@ -4,14 +4,16 @@
 // another machine. Every round measures the good one alone and then beside one kind of bad ones, for
 // each kind: the ratios of these pairs count. With --elsewhere also while they flood another broker,
 // which shows how much of it is the machine.
-import { fork, spawn, spawnSync } from 'node:child_process'
+
+import { fork, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { constants, setPriority, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { prepare, ROOT } from '../scripts/prepare.mjs'
+import { startNode } from '../scripts/lib/node-process.mjs'
+import { prepare } from '../scripts/prepare.mjs'
 
 const HELP = `node benchmarks/bench-isolation.mjs [OPTIONS]
   --bootstrap HOST:PORT  a running broker instead of one of its own
@@ -100,25 +102,8 @@ function giveWay(pid) {
 }
 
 async function startBroker(directory) {
-  const program = join(ROOT, 'packages', 'weir', 'bin', 'weir.js')
-  const args = [
-    program,
-    'start',
-    '--listen',
-    '127.0.0.1:0',
-    '--http',
-    'off',
-    '--data-dir',
-    directory,
-  ]
-  const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'ignore'] })
-  let output = ''
-  for await (const chunk of child.stdout) {
-    output += chunk
-    const bootstrap = / ready: node \d+ at ([^\s,]+)/.exec(output)?.[1]
-    if (bootstrap) return { child, bootstrap, pids: [child.pid] }
-  }
-  throw new Error('the broker did not start')
+  const node = await startNode({ listen: '127.0.0.1:0', http: 'off', 'data-dir': directory })
+  return { child: node.child, bootstrap: node.bootstrap, pids: [node.child.pid] }
 }
 
 function median(values) {

@@ -1,16 +1,10 @@
-// Groups over a kill -9 of their coordinator, in real processes: three nodes, many groups with steady
-// members that commit, and again and again the broker that coordinates most groups is killed.
-//   node benchmarks/group-failover.mjs [--protocol classic|consumer|both] [--groups N] [--members N] [--kills N] [--port FIRST]
-// Prints how long it took until every partition of a group was committed again by its owner. Fails
-// when that is longer than the session timeout, when a member was sent away, and when a committed
-// offset is below one that was acked.
-import { spawn } from 'node:child_process'
-import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freePort } from '../scripts/lib/free-port.mjs'
+import { startNode } from '../scripts/lib/node-process.mjs'
 import { readOptions } from '../scripts/lib/options.mjs'
-import { prepare, ROOT } from '../scripts/prepare.mjs'
+import { prepare } from '../scripts/prepare.mjs'
 
 const values = readOptions({
   protocol: { type: 'string', default: 'both' },
@@ -31,7 +25,6 @@ const { findCoordinatorApi } = await built('protocol/dist/index.js')
 
 const NODES = [1, 2, 3]
 const TOPIC = 'failover'
-const START_TIMEOUT_MS = 60_000
 /** Classic members bring theirs; consumer groups have the broker's. */
 const SESSION_TIMEOUT_MS = { classic: 10_000, consumer: 45_000 }
 /** What a member may be told without having been sent away. */
@@ -55,40 +48,18 @@ async function layOut() {
   }
 }
 
-function start(node) {
-  const voters = [...nodes.values()].map(each => `${each.id}@127.0.0.1:${each.controllerPort}`)
-  const args = [
-    join(ROOT, 'packages', 'weir', 'bin', 'weir.js'),
-    'start',
-    ...['--node-id', String(node.id)],
-    ...['--listen', `127.0.0.1:${node.port}`],
-    ...['--controller-listen', `127.0.0.1:${node.controllerPort}`],
-    ...['--voters', voters.join()],
-    ...['--data-dir', join(directory, `node-${node.id}`)],
-    ...['--http', 'off'],
-    ...['--set', 'auto.create.topics.enable=false'],
-  ]
-  const log = join(directory, `node-${node.id}.log`)
-  const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', openSync(log, 'a')] })
-  node.child = child
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(
-      () => reject(new Error(`node ${node.id} is not ready`)),
-      START_TIMEOUT_MS,
-    )
-    let output = ''
-    child.stdout.on('data', chunk => {
-      output += chunk
-      if (!output.includes(' ready: ')) return
-      clearTimeout(timer)
-      resolve()
-    })
-    child.on('exit', code => {
-      clearTimeout(timer)
-      const text = readFileSync(log, 'utf8').trim().split('\n').slice(-10).join('\n')
-      reject(new Error(`node ${node.id} ended with ${code}\n${text}`))
-    })
-  })
+async function start(node) {
+  const flags = {
+    'node-id': node.id,
+    listen: `127.0.0.1:${node.port}`,
+    'controller-listen': `127.0.0.1:${node.controllerPort}`,
+    voters: [...nodes.values()].map(each => `${each.id}@127.0.0.1:${each.controllerPort}`).join(),
+    'data-dir': join(directory, `node-${node.id}`),
+    http: 'off',
+  }
+  const logFile = join(directory, `node-${node.id}.log`)
+  const settings = ['auto.create.topics.enable=false']
+  node.child = (await startNode(flags, { settings, logFile })).child
 }
 
 const seeds = () => [...nodes.values()].map(({ port }) => ({ host: '127.0.0.1', port }))

@@ -1,9 +1,4 @@
 #!/usr/bin/env node
-// Measures the schema registry with many subjects, and producing over REST beside kafkajs, on a node of its
-// own that is removed afterwards. Takes half a minute. Look-ups stand beside the same requests to an HTTP server
-// that does nothing: what that takes belongs to the machine.
-//
-//   measure-gateway.mjs [--subjects 10000] [--port PORT] [--seconds 4]      PORT and the next one are used
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
@@ -14,7 +9,12 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { Kafka, logLevel } from 'kafkajs'
 import { freePort } from '../scripts/lib/free-port.mjs'
-import { ROOT } from '../scripts/prepare.mjs'
+// Measures the schema registry with many subjects, and producing over REST beside kafkajs, on a node of its
+// own that is removed afterwards. Takes half a minute. Look-ups stand beside the same requests to an HTTP server
+// that does nothing: what that takes belongs to the machine.
+//
+//   measure-gateway.mjs [--subjects 10000] [--port PORT] [--seconds 4]      PORT and the next one are used
+import { startNode } from '../scripts/lib/node-process.mjs'
 
 const { values } = parseArgs({
   options: {
@@ -39,13 +39,9 @@ const TOPIC = 'measured'
 let node = null
 
 async function start() {
-  const program = join(ROOT, 'packages', 'weir', 'bin', 'weir.js')
-  const listen = ['--listen', `127.0.0.1:${port}`, '--http', `127.0.0.1:${httpPort}`]
   const began = performance.now()
-  node = spawn(process.execPath, [program, 'start', ...listen, '--data-dir', directory], {
-    stdio: ['ignore', 'pipe', 'ignore'],
-  })
-  await new Promise(resolve => node.stdout.once('data', resolve))
+  const listen = `127.0.0.1:${port}`
+  node = (await startNode({ listen, http: `127.0.0.1:${httpPort}`, 'data-dir': directory })).child
   return performance.now() - began
 }
 

@@ -1,4 +1,7 @@
 #!/usr/bin/env node
+import { mkdtempSync, readFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 // What many partitions cost: three real processes, each broker and controller, and partitions with three
 // replicas each. Prints what it measures, step by step: creation, idle, records in all of them, kill -9
 // of the active controller, the start after that, and a clean stop and start.
@@ -8,9 +11,7 @@
 //
 // --filled: how many partitions get a record. --profile: CPU profiles of the nodes that end by SIGTERM.
 // Behind each step, for each node: CPU seconds, longest hold of the event loop, memory.
-import { mkdtempSync, readFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import {
   Cluster,
   createTopics,
@@ -47,7 +48,6 @@ const GIVE_UP_MS = 1_000
 const directory = options.dir ?? mkdtempSync(join(tmpdir(), 'weir-scale-'))
 const control = new ClusterControl(directory)
 const env = createNodeEnv({ log: { level: 'silent' } })
-const sleep = delayMs => new Promise(resolve => setTimeout(resolve, delayMs))
 const { profile } = options
 
 function connect(timeoutMs, ids = control.ids) {

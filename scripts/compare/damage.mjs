@@ -3,11 +3,13 @@
 //
 // Twice: after a clean stop, and after kill -9. Then the partition is read from the start, and past
 // whatever cannot be read: how many records come back, is a wrong one among them? Needs a build.
+
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { Connection } from '../../packages/client/dist/index.js'
 import { createNodeEnv } from '../../packages/core/dist/node/index.js'
 import {
@@ -21,21 +23,19 @@ import {
 } from '../../packages/protocol/dist/index.js'
 import { freePort } from '../lib/free-port.mjs'
 import { prepareKafka } from '../lib/kafka-peer.mjs'
+import { startArguments } from '../lib/node-process.mjs'
 import { readOptions } from '../lib/options.mjs'
-import { ROOT } from '../prepare.mjs'
 
 readOptions()
 const RECORDS = 1000
 const DAMAGED = 500
 const env = createNodeEnv({ log: { level: 'error' } })
 const directory = mkdtempSync(join(tmpdir(), 'weir-damage-'))
-const sleep = ms => new Promise(resolve => setTimeout(resolve, ms))
 const expectedValue = index => `value ${index} ${'x'.repeat(100)}`
 
 function weir(port) {
   const data = join(directory, 'weir')
-  const program = join(ROOT, 'packages/weir/bin/weir.js')
-  const args = [program, 'start', '--listen', `127.0.0.1:${port}`, '--data-dir', data]
+  const args = startArguments({ listen: `127.0.0.1:${port}`, 'data-dir': data })
   return { name: 'weir', port, data, run: () => spawn(process.execPath, args, { stdio: 'ignore' }) }
 }
 

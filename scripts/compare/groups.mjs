@@ -1,16 +1,17 @@
 #!/usr/bin/env node
-// Bad and odd requests of groups, to Weir and to Apache Kafka side by side: error codes, epochs and
-// messages have to be the same.
-//   node scripts/compare/groups.mjs [--no-build] [--verbose] [--only START-OF-NAMES]
-// Kafka's jars are looked for in ${WEIR_CONFORMANCE_CACHE:-~/.cache/weir-conformance}/java/lib.
 import { spawn } from 'node:child_process'
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freePort } from '../lib/free-port.mjs'
 import { prepareKafka } from '../lib/kafka-peer.mjs'
+// Bad and odd requests of groups, to Weir and to Apache Kafka side by side: error codes, epochs and
+// messages have to be the same.
+//   node scripts/compare/groups.mjs [--no-build] [--verbose] [--only START-OF-NAMES]
+// Kafka's jars are looked for in ${WEIR_CONFORMANCE_CACHE:-~/.cache/weir-conformance}/java/lib.
+import { startArguments } from '../lib/node-process.mjs'
 import { readOptions } from '../lib/options.mjs'
-import { prepare, ROOT } from '../prepare.mjs'
+import { prepare } from '../prepare.mjs'
 import { STREAMS_STEPS } from './groups-streams.mjs'
 
 const values = readOptions({
@@ -595,12 +596,15 @@ const lines = Object.entries(SETTINGS).map(([key, value]) => `${key}=${value}\n`
 appendFileSync(peer.args.at(-1), lines.join(''))
 start('kafka', 'java', peer.args)
 const port = await freePort()
-start('weir', process.execPath, [
-  join(ROOT, 'packages', 'weir', 'bin', 'weir.js'),
-  'start',
-  ...['--listen', `127.0.0.1:${port}`, '--http', 'off', '--data-dir', join(directory, 'weir')],
-  ...Object.entries(SETTINGS).flatMap(([key, value]) => ['--set', `${key}=${value}`]),
-])
+const flags = { listen: `127.0.0.1:${port}`, http: 'off', 'data-dir': join(directory, 'weir') }
+start(
+  'weir',
+  process.execPath,
+  startArguments(
+    flags,
+    lines.map(line => line.trim()),
+  ),
+)
 const [weir, theirs] = [await setUp(port), await setUp(peer.port)]
 let same = 0
 let different = 0

@@ -4,12 +4,12 @@
 // after each crash with their old sequences) and a committing group write to it, kills it with -9 at
 // random moments and starts it again. At the end every partition is read from the start: each acked
 // record must be there, once, in order, and no committed offset may have gone back. Needs a build.
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
+
 import { mkdtempSync, rmSync } from 'node:fs'
 import net from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import {
   createTopicsApi,
   decodeMessage,
@@ -26,8 +26,8 @@ import {
   RecordBatchBuilder,
 } from '../../packages/protocol/dist/index.js'
 import { freePort } from '../lib/free-port.mjs'
+import { startNode } from '../lib/node-process.mjs'
 import { readOptions } from '../lib/options.mjs'
-import { ROOT } from '../prepare.mjs'
 
 const options = readOptions({
   cycles: { type: 'string', default: '20' },
@@ -36,8 +36,6 @@ const options = readOptions({
 })
 const cycles = Number(options.cycles)
 const seed = Number(options.seed)
-/** `npm test` names a folder with the bundled program. */
-const PROGRAM = join(process.env['TEST_PROGRAMS'] ?? join(ROOT, 'packages/weir'), 'bin/weir.js')
 const TOPIC = 'crash'
 const PRODUCERS = 6
 const IN_FLIGHT = 5
@@ -54,40 +52,30 @@ function random() {
   return ((t ^ (t >>> 14)) >>> 0) / 2 ** 32
 }
 
-const sleep = ms => new Promise(resolve => setTimeout(resolve, ms))
-
 class Broker {
   constructor(port, dataDir) {
     this.port = port
     this.dataDir = dataDir
-    this.child = null
-    this.log = ''
+    this.node = null
+  }
+
+  get child() {
+    return this.node?.child ?? null
+  }
+
+  get log() {
+    return this.node?.log ?? ''
   }
 
   async start() {
-    const args = [
-      PROGRAM,
-      'start',
-      ...['--listen', `127.0.0.1:${this.port}`, '--data-dir', this.dataDir],
-      // Small segments, so that kills hit rolls too.
-      ...['--set', 'log.segment.bytes=1048576', '--set', 'group.initial.rebalance.delay.ms=0'],
-    ]
-    this.child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'pipe'] })
-    this.child.stderr.on('data', chunk => {
-      this.log = (this.log + chunk).slice(-20_000)
-    })
-    const exited = once(this.child, 'exit').then(([code]) => {
-      throw new Error(`the broker ended with ${code} while starting:\n${this.log}`)
-    })
-    const ready = once(this.child.stdout, 'data')
-    await Promise.race([ready, exited])
-    exited.catch(() => {})
+    // Small segments, so that kills hit rolls too.
+    const settings = ['log.segment.bytes=1048576', 'group.initial.rebalance.delay.ms=0']
+    const flags = { listen: `127.0.0.1:${this.port}`, 'data-dir': this.dataDir }
+    this.node = await startNode(flags, { settings })
   }
 
-  async kill(signal) {
-    const exit = once(this.child, 'exit')
-    this.child.kill(signal)
-    await exit
+  kill(signal) {
+    return this.node.stop(signal)
   }
 }
 

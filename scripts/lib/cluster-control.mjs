@@ -1,14 +1,4 @@
 #!/usr/bin/env node
-// A cluster of three nodes on this machine whose nodes are started, stopped, killed and paused by id: for
-// failure tests, and as --control of the conformance kit's failover cases.
-//
-//   cluster-control.mjs DIR up [NODES [PORT]] [NAME=VALUE ...]   start; 3 nodes from port 9092 unless told
-//   cluster-control.mjs DIR start ID | stop ID | kill ID         returns when it is ready / has ended
-//   cluster-control.mjs DIR pause ID | continue ID               SIGSTOP, SIGCONT
-//   cluster-control.mjs DIR down [--clean]                       SIGTERM to all; --clean removes DIR
-//   cluster-control.mjs DIR bootstrap | pid ID                   the addresses; a node's process
-//
-// A node is the program of packages/weir in a session of its own, with its log in DIR/ID.log.
 import { spawn } from 'node:child_process'
 import {
   closeSync,
@@ -22,9 +12,18 @@ import {
 } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
+// A cluster of three nodes on this machine whose nodes are started, stopped, killed and paused by id: for
+// failure tests, and as --control of the conformance kit's failover cases.
+//
+//   cluster-control.mjs DIR up [NODES [PORT]] [NAME=VALUE ...]   start; 3 nodes from port 9092 unless told
+//   cluster-control.mjs DIR start ID | stop ID | kill ID         returns when it is ready / has ended
+//   cluster-control.mjs DIR pause ID | continue ID               SIGSTOP, SIGCONT
+//   cluster-control.mjs DIR down [--clean]                       SIGTERM to all; --clean removes DIR
+//   cluster-control.mjs DIR bootstrap | pid ID                   the addresses; a node's process
+//
+// A node is the program of packages/weir in a session of its own, with its log in DIR/ID.log.
+import { START_MS, startArguments } from './node-process.mjs'
 
-const PROGRAM = fileURLToPath(new URL('../../packages/weir/bin/weir.js', import.meta.url))
-const START_MS = 60_000
 const END_MS = 40_000
 const MAX_VOTERS = 3
 
@@ -79,7 +78,7 @@ export class ClusterControl {
     const log = openSync(path, 'a')
     const { size } = fstatSync(log)
     // A session of its own: whoever ends our caller's session leaves the node alone.
-    const command = [...(this.plan.nodeFlags ?? []), PROGRAM, 'start', ...this.arguments(id)]
+    const command = [...(this.plan.nodeFlags ?? []), ...this.arguments(id)]
     const child = spawn(process.execPath, command, {
       stdio: ['ignore', log, log],
       detached: true,
@@ -99,12 +98,15 @@ export class ClusterControl {
     const voters = this.ids.slice(0, MAX_VOTERS).map(voter => {
       return `${voter}@127.0.0.1:${this.clientPort(voter) + 1000}`
     })
-    return [
-      ...['--node-id', String(id), '--listen', `127.0.0.1:${this.clientPort(id)}`],
-      ...['--voters', voters.join(','), '--data-dir', join(this.directory, `data-${id}`)],
-      ...['--roles', id <= MAX_VOTERS ? 'broker,controller' : 'broker', '--http', http],
-      ...settings.flatMap(setting => ['--set', setting]),
-    ]
+    const flags = {
+      'node-id': id,
+      listen: `127.0.0.1:${this.clientPort(id)}`,
+      voters: voters.join(','),
+      'data-dir': join(this.directory, `data-${id}`),
+      roles: id <= MAX_VOTERS ? 'broker,controller' : 'broker',
+      http,
+    }
+    return startArguments(flags, settings)
   }
 
   async stop(id) {

@@ -1,4 +1,7 @@
 #!/usr/bin/env node
+import { mkdtempSync, readdirSync, readFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 // Three real processes whose nodes are killed, stopped, paused and robbed of what they had not synced, at
 // random, for minutes, under writers (one idempotent, one not, one with keys on a compacted topic), a
 // reader and a group. Exit code 1 if an acknowledged record is lost or has another offset, if an
@@ -11,9 +14,7 @@
 //
 // --calm: the longest time from the end of a fault to the next one. The data are left where they are
 // after a violation.
-import { mkdtempSync, readdirSync, readFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import {
   Cluster,
   createTopics,
@@ -57,8 +58,6 @@ const control = new ClusterControl(options.dir ?? mkdtempSync(join(tmpdir(), 'we
 const env = createNodeEnv({ log: { level: 'silent' } })
 const random = seededRandom(Number(options.seed))
 const violations = []
-
-const sleep = delayMs => new Promise(resolve => setTimeout(resolve, delayMs))
 
 function connect() {
   return new Cluster(env, {

@@ -1,9 +1,9 @@
 // What goes wrong in the soak: drawn from a seed, so that the same seed does the same in the same order
 // (when it meets the cluster is real time, and differs).
-import { join } from 'node:path'
-import { damageTails } from './tails.mjs'
 
-const sleep = delayMs => new Promise(resolve => setTimeout(resolve, delayMs))
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { damageTails } from './tails.mjs'
 
 /** Mulberry32: small, and the same everywhere. */
 export function seededRandom(seed) {

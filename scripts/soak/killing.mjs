@@ -1,8 +1,7 @@
 // What the soaks have in common that kill -9 one of three nodes again and again.
+import { setTimeout as sleep } from 'node:timers/promises'
 
 const MAX_AWAY_MS = 5_000
-
-const sleep = delayMs => new Promise(resolve => setTimeout(resolve, delayMs))
 
 /** Kills and starts nodes for so many minutes, `every` so many seconds. Resolves with the number of kills. */
 export async function killForMinutes(control, random, { minutes, every }) {

@@ -1,4 +1,7 @@
 #!/usr/bin/env node
+import { mkdtempSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 // Workers of a share group on three real processes, one of which is killed with -9 every few seconds. Some
 // records are released on purpose, and some workers leave and come back. Exit code 1 if a record that was
 // accepted is accepted again, if a delivery count falls, or if an acknowledged record is never worked on.
@@ -6,9 +9,7 @@
 //   node scripts/soak/shares.mjs [--minutes 10] [--every 20] [--workers 8] [--seed N] [--port 24392] [--dir DIR]
 //
 // --every: seconds between two kills. The data are left where they are after a violation.
-import { mkdtempSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import {
   Cluster,
   createTopics,
@@ -45,7 +46,6 @@ const control = new ClusterControl(options.dir ?? mkdtempSync(join(tmpdir(), 'we
 const env = createNodeEnv({ log: { level: 'silent' } })
 const random = seededRandom(Number(options.seed))
 const violations = []
-const sleep = delayMs => new Promise(resolve => setTimeout(resolve, delayMs))
 
 /** Ids that the brokers acknowledged. */
 const acknowledged = new Set()

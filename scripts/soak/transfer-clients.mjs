@@ -1,5 +1,6 @@
 // Clients that move money between accounts, each transfer in a transaction over three topics, and somebody
 // who looks on as a read_committed consumer.
+import { setTimeout as sleep } from 'node:timers/promises'
 import {
   Fetcher,
   listOffsets,
@@ -16,8 +17,6 @@ export const FIRST_BALANCE = 1_000
 
 const TRANSACTION_TIMEOUT_MS = 20_000
 const RETRY_TIMEOUT_MS = 30_000
-
-const sleep = delayMs => new Promise(resolve => setTimeout(resolve, delayMs))
 
 /**
  * A client's balances by account. They have a partition of their own: where two producers write, the last

@@ -1,9 +1,8 @@
 // Looks on during the faults: neither the end of a partition nor a committed offset ever goes back.
+import { setTimeout as sleep } from 'node:timers/promises'
 import { fetchGroupOffsets, listOffsets, OFFSET_LATEST } from '../../packages/client/dist/index.js'
 
 const LOOK_EVERY_MS = 200
-
-const sleep = delayMs => new Promise(resolve => setTimeout(resolve, delayMs))
 
 export class Watch {
   constructor(cluster, { topics, groupId }) {

@@ -3,6 +3,7 @@
 // of 0, and then fetch no more often than an idle consumer does.
 //
 // The Java, Python and Go clients are those that the conformance kit installs: run its `setup` first.
+
 import { deepStrictEqual, ok } from 'node:assert'
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -16,6 +17,7 @@ import { Cluster, groupLag, parseAddresses } from '../../packages/client/dist/in
 import { createNodeEnv } from '../../packages/core/dist/node/index.js'
 import { ClusterControl } from '../lib/cluster-control.mjs'
 import { freePort } from '../lib/free-port.mjs'
+import { PROGRAM } from '../lib/node-process.mjs'
 import { readOptions } from '../lib/options.mjs'
 import { writeLogs } from './logs.mjs'
 
@@ -76,7 +78,7 @@ async function read(client, kind, [program, ...args], logs) {
       '--bootstrap',
       control.bootstrap,
     ]
-    execFileSync(process.execPath, [here('../../packages/weir/bin/weir.js'), ...command])
+    execFileSync(process.execPath, [PROGRAM, ...command])
   }
   const topics = logs.map(log => log.topic)
   const child = spawn(program, [...args, control.bootstrap, kind, group, ...topics], {
