@@ -2,9 +2,9 @@
 
 import type { FaultPlan } from '@weir/broker'
 import type { ManualClock } from '@weir/core/memory'
-import type { TestBroker } from './testing/test-broker.ts'
-import { TestTime } from './testing/test-time.ts'
-import { createTopics, createUsers, deleteAllTopics } from './testing/topics.ts'
+import type { TestBroker } from './embedded/test-broker.ts'
+import { TestTime } from './embedded/test-time.ts'
+import { createTopics, createUsers, deleteAllTopics } from './embedded/topics.ts'
 import type { TopicOptions, Weir, WeirBroker } from './weir.ts'
 
 export interface RunningWeirParts {

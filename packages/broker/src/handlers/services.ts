@@ -11,9 +11,7 @@ import type { AutoTopicCreator } from '../controller-client/auto-topic-creator.t
 import type { BrokerConnections } from '../controller-client/broker-connections.ts'
 import type { RefusedRegistrations } from '../controller-client/refused-registrations.ts'
 import type { StreamsTopics } from '../controller-client/streams-topics.ts'
-import type { ConsolePeers } from '../coordinator/console-peers.ts'
 import type { GroupShards } from '../coordinator/groups/group-coordinator.ts'
-import type { ShareCoordination } from '../coordinator/shares/share-coordination.ts'
 import type { TransactionCoordinator } from '../coordinator/transactions/transaction-coordinator.ts'
 import type { TransactionJoins } from '../coordinator/transactions/transaction-joins.ts'
 import type { ClientQuotas } from '../limits/client-quotas.ts'
@@ -23,6 +21,8 @@ import type { NodeSettings } from '../metadata/node-settings.ts'
 import type { QuorumController } from '../metadata/quorum-controller.ts'
 import type { ProducerIds } from '../partition/producer-ids.ts'
 import type { SchemaChecks } from '../partition/schema-checks.ts'
+import type { ConsolePeers } from '../peers/console-peers.ts'
+import type { QueueRole } from '../queues/queue-role.ts'
 import type { NodeQuorum } from '../quorum/node-quorum.ts'
 import type { ReplicaManager } from '../replication/replica-manager.ts'
 import type { ApiRow } from '../server/api-row.ts'
@@ -105,7 +105,7 @@ export interface TransactionServices {
 
 export interface ShareServices {
   /** Share groups: the state of their partitions, and the delivery of records. */
-  readonly shares: ShareCoordination
+  readonly shares: QueueRole
 }
 
 export interface ConsoleServices {

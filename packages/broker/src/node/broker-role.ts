@@ -13,9 +13,7 @@ import { AutoTopicCreator } from '../controller-client/auto-topic-creator.ts'
 import { BrokerLifecycle, type ReportedTopic } from '../controller-client/broker-lifecycle.ts'
 import { ControllerIsrChannel } from '../controller-client/controller-isr-channel.ts'
 import { StreamsTopics } from '../controller-client/streams-topics.ts'
-import { ConsolePeers } from '../coordinator/console-peers.ts'
 import { GroupCoordinator } from '../coordinator/groups/group-coordinator.ts'
-import { ShareCoordination } from '../coordinator/shares/share-coordination.ts'
 import { OFFERED_FEATURES } from '../handlers/nodes/broker-registration.ts'
 import { FetchSessionCache } from '../handlers/records/fetch-session-cache.ts'
 import type { Services } from '../handlers/services.ts'
@@ -26,6 +24,8 @@ import { partitionConfigOf } from '../metadata/topic-settings.ts'
 import type { Partition } from '../partition/partition.ts'
 import { ProducerIds } from '../partition/producer-ids.ts'
 import type { SchemaChecks } from '../partition/schema-checks.ts'
+import { ConsolePeers } from '../peers/console-peers.ts'
+import { QueueRole } from '../queues/queue-role.ts'
 import type { NodeIdentity } from '../quorum/node-identity.ts'
 import { PauseGuard } from '../replication/pause-guard.ts'
 import { ReplicaManager } from '../replication/replica-manager.ts'
@@ -71,7 +71,7 @@ export class BrokerRole {
   readonly #guard: PauseGuard
   #featureUpgrade: FeatureUpgrade | null = null
   readonly #groups: GroupCoordinator
-  readonly #shares: ShareCoordination
+  readonly #shares: QueueRole
   readonly #producerIds: ProducerIds
   readonly #transactions: TransactionRole
   readonly #listeners: ClientListeners
@@ -139,7 +139,7 @@ export class BrokerRole {
       producerIds: this.#producerIds,
       services: () => this.services,
     })
-    this.#shares = new ShareCoordination(env, {
+    this.#shares = new QueueRole(env, {
       brokerEnv: plane.security.brokerEnv,
       listenerName: () => interBrokerListener(settings.current),
       ownClient: () => this.ownClient(),

@@ -4,7 +4,6 @@
 import type { MetadataImage } from '@weir/controller'
 import type { Env } from '@weir/core'
 import type { AutoTopicCreator } from '../controller-client/auto-topic-creator.ts'
-import { BrokerCalls } from '../coordinator/broker-calls.ts'
 import { MarkerRequests } from '../coordinator/transactions/marker-requests.ts'
 import { MarkerWriter } from '../coordinator/transactions/marker-writer.ts'
 import { TransactionCoordinator } from '../coordinator/transactions/transaction-coordinator.ts'
@@ -15,6 +14,7 @@ import { endTransaction } from '../handlers/transactions/write-txn-markers.ts'
 import { transactionBudget } from '../limits/heap-shares.ts'
 import type { NodeSettings } from '../metadata/node-settings.ts'
 import type { ProducerIds } from '../partition/producer-ids.ts'
+import { BrokerCalls } from '../peers/broker-calls.ts'
 import type { ReplicaManager } from '../replication/replica-manager.ts'
 
 export interface TransactionRoleParts {

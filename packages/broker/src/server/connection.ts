@@ -9,7 +9,7 @@ import { NetError, type Socket } from '@weir/core'
 import type { ErrorName } from '@weir/protocol'
 import type { ClientShare } from '../limits/client-share.ts'
 import { ClientPause } from './client-pause.ts'
-import { ClientSeat } from './client-seat.ts'
+import { ClientShareBinding } from './client-share-binding.ts'
 import { ClientUsage } from './client-usage.ts'
 import type { ConnectionHost } from './connection-host.ts'
 import { ConnectionInput, type Frame, type InputOwner, keepable } from './connection-input.ts'
@@ -44,7 +44,7 @@ export class Connection implements AnswerSink, LoginConnection, InputOwner {
   readonly #socket: Socket
   readonly #input: ConnectionInput
   readonly #pauseOfClient: ClientPause
-  readonly #seat: ClientSeat
+  readonly #seat: ClientShareBinding
   /** Started requests whose response was not sent yet, oldest first. */
   readonly #inFlight: PendingRequest[] = []
   #inFlightBytes = 0
@@ -72,7 +72,7 @@ export class Connection implements AnswerSink, LoginConnection, InputOwner {
       pool,
     })
     this.#input = new ConnectionInput(host, this, socket, assembler)
-    this.#seat = new ClientSeat(host.shares, this.remoteAddress, this.principal)
+    this.#seat = new ClientShareBinding(host.shares, this.remoteAddress, this.principal)
     this.#lastActiveMs = host.nowMs()
     this.openedMs = this.#lastActiveMs
     this.#pauseOfClient = new ClientPause(host, this, () => this.#startWaiting())

@@ -1,13 +1,13 @@
 // For tests only: a data plane with groups, and a transaction coordinator whose answers the test decides.
 
 import type { ErrorName } from '@weir/protocol'
-import { BrokerCalls } from '../coordinator/broker-calls.ts'
 import {
   type TransactionEntry,
   TransactionJoins,
 } from '../coordinator/transactions/transaction-joins.ts'
 import type { Services } from '../handlers/services.ts'
 import { handleWriteTxnMarkers } from '../handlers/transactions/write-txn-markers.ts'
+import { BrokerCalls } from '../peers/broker-calls.ts'
 import type { DataPlane } from './data-plane.ts'
 import { openGroupPlane } from './group-plane.ts'
 

@@ -7,7 +7,7 @@
 import type { Env } from '@weir/core'
 import { type ErrorName, errorName, writeTxnMarkersApi } from '@weir/protocol'
 import type { TransactionMarker } from '../../partition/transaction-marker.ts'
-import type { BrokerCalls } from '../broker-calls.ts'
+import type { BrokerCalls } from '../../peers/broker-calls.ts'
 
 export interface PartitionMarker {
   readonly marker: TransactionMarker

@@ -10,7 +10,7 @@ import {
 } from '@weir/protocol'
 import type { MarkerJob, WrittenMarkers } from '@weir/transactions'
 import t from 'tap'
-import type { BrokerCalls } from '../broker-calls.ts'
+import type { BrokerCalls } from '../../peers/broker-calls.ts'
 import { MarkerFeed } from './marker-feed.ts'
 import { MarkerRequests, type PartitionMarker } from './marker-requests.ts'
 import { MarkerWriter } from './marker-writer.ts'

@@ -2,7 +2,7 @@ import { Simulation } from '@weir/core/sim'
 import type { TransactionGuard } from '@weir/log'
 import { type ErrorName, errorCode } from '@weir/protocol'
 import t from 'tap'
-import type { BrokerCalls } from '../broker-calls.ts'
+import type { BrokerCalls } from '../../peers/broker-calls.ts'
 import { type JoinQuestion, TransactionJoins } from './transaction-joins.ts'
 
 const HERE = 1

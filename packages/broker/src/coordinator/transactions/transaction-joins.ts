@@ -7,7 +7,7 @@
 import type { Env } from '@weir/core'
 import type { TransactionGuard } from '@weir/log'
 import { addPartitionsToTxnApi, type ErrorName, errorName, KafkaError } from '@weir/protocol'
-import type { BrokerCalls } from '../broker-calls.ts'
+import type { BrokerCalls } from '../../peers/broker-calls.ts'
 
 /** One partition of one transaction. */
 export interface JoinQuestion {

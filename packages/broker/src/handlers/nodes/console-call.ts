@@ -2,7 +2,7 @@
 // Difference from Kafka: it has no such API.
 
 import { type consoleCallApi, errorCode, type Init } from '@weir/protocol'
-import type { PeerRequest } from '../../coordinator/console-peers.ts'
+import type { PeerRequest } from '../../peers/console-peers.ts'
 import type { RequestContext } from '../../server/request-context.ts'
 import type { ConsoleServices } from '../services.ts'
 

@@ -3,7 +3,7 @@
 
 import type { ErrorName } from '@weir/protocol'
 import { RENEW } from '@weir/shares'
-import type { ShareSession } from '../../coordinator/shares/share-sessions.ts'
+import type { ShareSession } from '../../queues/delivery/share-sessions.ts'
 import type { RequestContext } from '../../server/request-context.ts'
 import type { NodeServices, ShareServices } from '../services.ts'
 import { mayReadTopic } from '../topics/topic-access.ts'

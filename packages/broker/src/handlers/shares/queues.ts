@@ -11,9 +11,9 @@ import {
   type purgeQueueApi,
   RecordsError,
 } from '@weir/protocol'
-import { NOTHING_SEEN, queueViewOf } from '../../coordinator/shares/queue-view.ts'
-import { type PurgeFilter, ShareInspection } from '../../coordinator/shares/share-inspection.ts'
-import type { SharePartition } from '../../coordinator/shares/share-partition.ts'
+import { NOTHING_SEEN, queueViewOf } from '../../queues/delivery/queue-view.ts'
+import { type PurgeFilter, ShareInspection } from '../../queues/delivery/share-inspection.ts'
+import type { SharePartition } from '../../queues/delivery/share-partition.ts'
 import type { KafkaFailure } from '../../server/api-row.ts'
 import type { RequestContext } from '../../server/request-context.ts'
 import type { NodeServices, ShareServices } from '../services.ts'

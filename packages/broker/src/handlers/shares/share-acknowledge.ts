@@ -9,7 +9,7 @@ import {
   type ShareAcknowledgeRequest,
   type ShareAcknowledgeResponseInit,
 } from '@weir/protocol'
-import { FIRST_EPOCH } from '../../coordinator/shares/share-sessions.ts'
+import { FIRST_EPOCH } from '../../queues/delivery/share-sessions.ts'
 import type { RequestContext } from '../../server/request-context.ts'
 import { leaderEndpoints, leaderHint, wantsLeaderHint } from '../records/partition-lookup.ts'
 import type { BrokerViews, NodeServices, ShareServices } from '../services.ts'

@@ -15,7 +15,7 @@ import {
   FIRST_EPOCH,
   type SessionChoice,
   type ShareSession,
-} from '../../coordinator/shares/share-sessions.ts'
+} from '../../queues/delivery/share-sessions.ts'
 import { DEFERRED, type HandlerResult, type RequestContext } from '../../server/request-context.ts'
 import {
   type Acknowledged,

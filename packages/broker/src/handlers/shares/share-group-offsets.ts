@@ -17,7 +17,7 @@ import {
   KafkaError,
 } from '@weir/protocol'
 import { coordinatorErrorOf } from '../../coordinator/shard-directory.ts'
-import { inParallel } from '../../coordinator/shares/share-group-states.ts'
+import { inParallel } from '../../coordinator/share-state/share-group-states.ts'
 import type { RequestContext } from '../../server/request-context.ts'
 import type { GroupServices, NodeServices, ShareServices } from '../services.ts'
 

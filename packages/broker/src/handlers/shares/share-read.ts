@@ -4,9 +4,9 @@
 
 import { type ErrorName, KafkaError, RecordsError, type ShareFetchRequest } from '@weir/protocol'
 import type { AcquiredRange } from '@weir/shares'
-import type { AcquireLimits, FoundRecords } from '../../coordinator/shares/found-records.ts'
-import type { SharePartition } from '../../coordinator/shares/share-partition.ts'
-import type { ShareSession } from '../../coordinator/shares/share-sessions.ts'
+import type { AcquireLimits, FoundRecords } from '../../queues/delivery/found-records.ts'
+import type { SharePartition } from '../../queues/delivery/share-partition.ts'
+import type { ShareSession } from '../../queues/delivery/share-sessions.ts'
 import type { RequestContext } from '../../server/request-context.ts'
 import { wantsLeaderHint } from '../records/partition-lookup.ts'
 import type { FetchServices, NodeServices, RecordServices, ShareServices } from '../services.ts'

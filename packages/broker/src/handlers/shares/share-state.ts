@@ -21,7 +21,7 @@ import {
 } from '@weir/protocol'
 import { type SharePartitionKey, sharePartitionText } from '@weir/shares'
 import { coordinatorErrorOf } from '../../coordinator/shard-directory.ts'
-import type { ShareStateRun } from '../../coordinator/shares/share-state-coordinator.ts'
+import type { ShareStateRun } from '../../coordinator/share-state/share-state-coordinator.ts'
 import type { KafkaFailure } from '../../server/api-row.ts'
 import type { RequestContext } from '../../server/request-context.ts'
 import type { ShareServices } from '../services.ts'

@@ -8,8 +8,8 @@ import {
   scaledToHeap,
   textOfBody,
 } from '@weir/core'
-import type { PeerRequest, PeerResponse } from '../../coordinator/console-peers.ts'
 import type { Services } from '../../handlers/services.ts'
+import type { PeerRequest, PeerResponse } from '../../peers/console-peers.ts'
 import { ANONYMOUS } from '../../server/request-context.ts'
 import { AccessCheck, type Asker, COOKIE } from './access-check.ts'
 import { ApiCall, json } from './api-call.ts'
