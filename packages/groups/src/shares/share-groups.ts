@@ -4,7 +4,7 @@
 //
 // Difference from Kafka: the target is made at once, without an assignment interval.
 
-import { errorCode, type ShareGroupHeartbeatRequest } from '@weir/protocol'
+import type { ShareGroupHeartbeatRequest } from '@weir/protocol'
 import { JOIN_EPOCH, LEAVE_EPOCH, sameNames } from '../consumer/consumer-member.ts'
 import { NO_PARTITIONS, samePartitions } from '../consumer/partitions.ts'
 import { hashOfNames } from '../consumer/subscribed-topics.ts'
@@ -341,9 +341,4 @@ function sameMetadata(a: ShareMemberMetadata, b: ShareMemberMetadata): boolean {
     a.clientHost === b.clientHost &&
     sameNames(a.subscribedTopicNames, b.subscribedTopicNames)
   )
-}
-
-/** For requests of administrators that fail as a whole. */
-export function shareFailure(problem: ShareProblem) {
-  return { errorCode: errorCode(problem.error), errorMessage: problem.message }
 }

@@ -1,6 +1,7 @@
 // The message of `weir start --brokers N` when all nodes serve clients.
+import { formatAddress } from '@weir/client'
 import { VERSION } from '../version.ts'
-import { addressText, type PlannedNode, reachableHost } from './plan-nodes.ts'
+import { type PlannedNode, reachableHost } from './plan-nodes.ts'
 
 /** `options` is what each command needs to connect, with a blank in front. */
 export function announceCluster(
@@ -31,7 +32,7 @@ export function readyLine(nodes: readonly PlannedNode[]): string {
 function addressesOf(nodes: readonly PlannedNode[]): string {
   return nodes
     .flatMap(({ clients: [first] }) =>
-      first === undefined ? [] : addressText({ ...first, host: reachableHost(first.host) }),
+      first === undefined ? [] : formatAddress({ ...first, host: reachableHost(first.host) }),
     )
     .join(',')
 }

@@ -1,6 +1,7 @@
 // Plans the nodes of `weir start --brokers N`. Node ids and ports count up from those of the first
 // node, each node has a directory below the first one's, and the first three are voters.
-import { hostBeforePort, isWildcard, OperatorError } from '@weir/core'
+import { formatAddress } from '@weir/client'
+import { isWildcard, OperatorError } from '@weir/core'
 import {
   type BrokerSettings,
   dataDirectories,
@@ -53,22 +54,17 @@ export function planNodes(settings: BrokerSettings, count: number): PlannedNode[
 /** The settings of one planned node in the form of --set. All ports must be known. */
 export function assignmentsOf(node: PlannedNode, all: readonly PlannedNode[]): string[] {
   const voters = all.flatMap(({ nodeId, controller }) =>
-    controller === null ? [] : `${nodeId}@${addressText(controller)}`,
+    controller === null ? [] : `${nodeId}@${formatAddress(controller)}`,
   )
   const listeners = [...node.clients, ...(node.controller === null ? [] : [node.controller])]
   return [
     `node.id=${node.nodeId}`,
     `process.roles=${node.controller === null ? 'broker' : 'broker,controller'}`,
-    `listeners=${listeners.map(each => `${each.name}://${addressText(each)}`).join(',')}`,
+    `listeners=${listeners.map(each => `${each.name}://${formatAddress(each)}`).join(',')}`,
     `controller.quorum.voters=${voters.join(',')}`,
     `log.dirs=${node.directories.join(',')}`,
     `weir.http.listen=${node.http}`,
   ]
-}
-
-/** HOST:PORT, with brackets around an IPv6 address. */
-export function addressText({ host, port }: ListenerAddress): string {
-  return `${hostBeforePort(host)}:${port}`
 }
 
 /** The host that programs on this machine can connect to. */

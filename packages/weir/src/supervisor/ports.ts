@@ -1,10 +1,12 @@
 // Checks the ports of a local cluster before any node starts: a port in use is reported as one
 // sentence, and a free port chosen for 0 stays the same across restarts.
+
 import { randomInt } from 'node:crypto'
 import { createServer, type Server } from 'node:net'
+import { formatAddress } from '@weir/client'
 import { OperatorError } from '@weir/core'
 import type { ListenerAddress } from '@weir/settings'
-import { addressText, type PlannedNode } from './plan-nodes.ts'
+import type { PlannedNode } from './plan-nodes.ts'
 
 /**
  * Linux gives these to nobody who asks for any port, so that one is still free when its node starts, now or after a
@@ -52,7 +54,7 @@ async function hold(listener: ListenerAddress, nodes: readonly PlannedNode[]): P
   try {
     return await (port === 0 ? listenAnywhere(host) : listen(host, port))
   } catch (error) {
-    const where = addressText(listener)
+    const where = formatAddress(listener)
     const { code } = error as NodeJS.ErrnoException
     if (code !== 'EADDRINUSE') {
       throw new OperatorError(`cannot listen on ${where} (${code ?? String(error)})`, error)
