@@ -30,7 +30,6 @@ export async function run(ids, measure) {
     })
     assert.equal((await send(ids)).offset, ids)
   } finally {
-    await producer.close()
     await cluster.close()
     await weir.stop()
   }
