@@ -22,7 +22,7 @@ export async function run(ids, measure) {
     producer.send({ topic: 'ids', key: Buffer.from(`id-${id}`), value: Buffer.from('v') })
   try {
     const configs = new Map([['weir.dedup.by', 'key']])
-    await createTopics(cluster, [{ name: 'ids', partitionCount: 1, configs }])
+    await createTopics(cluster, [{ name: 'ids', partitionCount: 1, replicationFactor: 1, configs }])
     await measure(async () => {
       for (let from = 0; from < ids; from += RECORDS_AT_ONCE) {
         await Promise.all(Array.from({ length: RECORDS_AT_ONCE }, (_, index) => send(from + index)))
