@@ -62,7 +62,15 @@ t.test('a value of 20 MB is served with a usual heap, and refused with a small o
   t.equal((await small.consume('large', 'json')).status, 413)
 })
 
-t.test('so is Avro data with 300,000 values', async t => {
+t.test('a large binary value arrives whole', async t => {
+  const value = Buffer.alloc(100_000, 'abcdefg')
+  await small.fill('binary', [[{ key: 'k', value }]])
+  t.same(JSON.parse((await small.consume('binary', 'binary')).text), [
+    { topic: 'binary', key: 'aw==', value: value.toString('base64'), partition: 0, offset: 0 },
+  ])
+})
+
+t.test('Avro data with 300,000 values needs a usual heap', async t => {
   const statuses: number[] = []
   for (const each of [usual, small]) {
     await each.request('/subjects/avro-value/versions', {

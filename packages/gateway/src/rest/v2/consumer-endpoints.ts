@@ -1,6 +1,6 @@
 // /consumers of the v2 API.
 
-import type { StartPosition, TopicPartition } from '@weir/client'
+import type { ConsumerRecord, StartPosition, TopicPartition } from '@weir/client'
 import { scaledToHeap } from '@weir/core'
 import { isArray, JsonNumber, type JsonObject, type JsonValue } from '@weir/schemas'
 import { type EndpointTable, type RestCall, textIn, WholeResponse } from '../endpoint.ts'
@@ -31,6 +31,8 @@ export const MAX_RESPONSE_BYTES = 16 * 1024 * 1024
 /** @limit REST Proxy | One record of a v2 consumer as JSON | bytes | The request gets status 413, which names the offset. With a heap below 2 GiB the limit is lower, down to 32 MiB. */
 export const MAX_RECORD_JSON_BYTES = 384 * 1024 * 1024
 const LEAST_RECORD_JSON_BYTES = 32 * 1024 * 1024
+/** A multiple of 3, so that only the last piece has padding. */
+const BASE64_PIECE_BYTES = 48 * 1024
 const COMMA = Buffer.from(',')
 const TYPES = [PLAIN_TYPE, 'application/json']
 const PARTITIONS_BODY = {
@@ -115,6 +117,9 @@ async function readRecords(call: RestCall): Promise<WholeResponse> {
   const maxJsonBytes = scaledToHeap(env, LEAST_RECORD_JSON_BYTES, MAX_RECORD_JSON_BYTES)
   const lines = await instance.poll(limits, async record => {
     const { topic, partition, offset, key, value } = record
+    if (format === 'binary' && value !== null && value.length > BASE64_PIECE_BYTES) {
+      return await largeBinaryLine(call, record, value)
+    }
     const members: [string, JsonValue][] = [
       ['topic', topic],
       ['key', await decodePart(call, format, key)],
@@ -129,6 +134,21 @@ async function readRecords(call: RestCall): Promise<WholeResponse> {
     contentType: mediaTypeOf(format),
     body: listBody(lines),
   })
+}
+
+/** The base64 is made in pieces, because a whole text would be one more copy of the value. */
+async function largeBinaryLine(
+  { slices }: RestCall,
+  { topic, partition, offset, key }: ConsumerRecord,
+  value: Buffer,
+): Promise<Buffer[]> {
+  const head = JSON.stringify({ topic, key: key?.toString('base64') ?? null }).slice(0, -1)
+  const pieces = [Buffer.from(`${head},"value":"`)]
+  for (let at = 0; at < value.length; at += BASE64_PIECE_BYTES) {
+    pieces.push(Buffer.from(value.toString('base64', at, at + BASE64_PIECE_BYTES), 'latin1'))
+    if (slices.isOver) await slices.next()
+  }
+  return [...pieces, Buffer.from(`","partition":${partition},"offset":${offset}}`)]
 }
 
 /** A JSON list of the records. A large one is sent in its pieces, which saves a copy. */
