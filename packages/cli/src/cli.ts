@@ -10,7 +10,6 @@ import type { CliIo } from './io.ts'
 import { meantOptions, withoutHelpCommand } from './meant-words.ts'
 import { styled } from './output/style.ts'
 import { runProcess } from './process.ts'
-import { quickParse } from './quick-parse.ts'
 
 export interface CliOptions {
   readonly io: CliIo
@@ -74,24 +73,21 @@ async function runLine(
 ): Promise<number> {
   const command = await path.at(-1)?.load?.()
   const words = command === undefined ? typed : meantOptions(typed, command)
-  let args = command === undefined ? null : quickParse(path, command, words)
-  if (args === null) {
-    const { parseWithYargs } = await import('./yargs-program.ts')
-    const { columns } = io.stdout
-    const line = await parseWithYargs(words, { tree, path, command, version, columns })
-    if (line.kind === 'completion') {
-      const { completionScript } = await import('./completion.ts')
-      void io.stdout.write(completionScript(line.shell ?? io.env['SHELL'] ?? 'bash'))
-      return 0
-    }
-    if (line.kind === 'text') {
-      void io.stdout.write(line.text)
-      return 0
-    }
-    args = line.args
+  // Completion requests and importers of this package do not pay for loading yargs.
+  const { parseWithYargs } = await import('./yargs-program.ts')
+  const { columns } = io.stdout
+  const line = await parseWithYargs(words, { tree, path, command, version, columns })
+  if (line.kind === 'completion') {
+    const { completionScript } = await import('./completion.ts')
+    void io.stdout.write(completionScript(line.shell ?? io.env['SHELL'] ?? 'bash'))
+    return 0
+  }
+  if (line.kind === 'text') {
+    void io.stdout.write(line.text)
+    return 0
   }
   if (command === undefined) return 0
-  const running = command.run({ io }, args)
+  const running = command.run({ io }, line.args)
   const code = await (command.ownsSignals === true ? running : untilInterrupted(io, running))
   return code ?? 0
 }

@@ -1,9 +1,10 @@
-// The command line as a yargs program: help on every level, and all words that `quick-parse.ts`
-// does not handle. It only parses; `cli.ts` runs the command.
+// The command line as a yargs program, with help on every level. It only parses; `cli.ts` runs the
+// command.
 import yargs, { type Argv } from 'yargs'
 import type { Command, CommandNode } from './command.ts'
 import { nodeName } from './command.ts'
 import { UsageError } from './errors.ts'
+import { markLiterals, unmarked } from './literal-words.ts'
 import { nearest } from './values/nearest.ts'
 
 export interface ProgramOptions {
@@ -44,7 +45,9 @@ class YargsProgram {
 
   async parse(words: readonly string[]): Promise<ParsedLine> {
     const parser = this.#buildParser(words)
-    await parser.parseAsync([...words], {}, (_error: unknown, _argv: unknown, output: string) => {
+    const { path, command } = this.#options
+    const marked = command === undefined ? [...words] : markLiterals(words, path, command)
+    await parser.parseAsync(marked, {}, (_error: unknown, _argv: unknown, output: string) => {
       if (output !== '') this.#line = { kind: 'text', text: `${withoutEmptyDefaults(output)}\n` }
     })
     return this.#line
@@ -95,7 +98,8 @@ class YargsProgram {
         (level: Argv) => this.#buildNode(level, node),
         args => {
           this.#checkRepeated(args)
-          this.#line = { kind: 'command', args }
+          const values = Object.entries(args).map(([name, value]) => [name, unmarked(value)])
+          this.#line = { kind: 'command', args: Object.fromEntries(values) }
         },
       )
     }
