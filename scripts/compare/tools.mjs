@@ -175,7 +175,7 @@ async function runJava(main, args, stdin) {
 
 async function runOurs(tool, args, stdin) {
   if (!options.quick) return await execute(join(scripts, tool), args, stdin)
-  const { runKafkaTool } = await import('../../packages/cli/dist/kafka/main.js')
+  const { runKafkaTool } = await import('../../packages/kafka-tools/dist/main.js')
   const { memoryIo } = await import('../../packages/cli/dist/testing/memory-io.js')
   const io = memoryIo(stdin)
   const started = performance.now()

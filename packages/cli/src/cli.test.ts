@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import { resolvePath, runCli } from './cli.ts'
 import { nodeName } from './command.ts'
-import { COMMAND_TREE } from './command-tree.ts'
+import { COMMAND_TREE } from './parsing/command-tree.ts'
 import { memoryIo } from './testing/memory-io.ts'
 
 // Nothing listens at this address, and no test may depend on it.

@@ -3,13 +3,13 @@
 // Exit codes: 0 done, 1 failed, 2 bad usage, 130 interrupted.
 import type { CommandNode } from './command.ts'
 import { nodeName } from './command.ts'
-import { COMMAND_TREE } from './command-tree.ts'
 import { InterruptedError, UsageError } from './errors.ts'
-import { untilInterrupted } from './interruption.ts'
-import type { CliIo } from './io.ts'
-import { meantOptions, withoutHelpCommand } from './meant-words.ts'
+import { untilInterrupted } from './io/interruption.ts'
+import type { CliIo } from './io/io.ts'
+import { runProcess } from './io/process.ts'
 import { styled } from './output/style.ts'
-import { runProcess } from './process.ts'
+import { COMMAND_TREE } from './parsing/command-tree.ts'
+import { meantOptions, withoutHelpCommand } from './parsing/meant-words.ts'
 
 export interface CliOptions {
   readonly io: CliIo
@@ -26,7 +26,7 @@ export async function runCli(typed: readonly string[], options: CliOptions): Pro
   const words = withoutHelpCommand(typed)
   const tree = [...(options.extraCommands ?? []), ...COMMAND_TREE]
   if (words[0] === COMPLETION_REQUEST) {
-    const { completeWords } = await import('./completion.ts')
+    const { completeWords } = await import('./parsing/completion.ts')
     await completeWords(options.io, tree, words.slice(1))
     return 0
   }
@@ -74,11 +74,11 @@ async function runLine(
   const command = await path.at(-1)?.load?.()
   const words = command === undefined ? typed : meantOptions(typed, command)
   // Completion requests and importers of this package do not pay for loading yargs.
-  const { parseWithYargs } = await import('./yargs-program.ts')
+  const { parseWithYargs } = await import('./parsing/yargs-program.ts')
   const { columns } = io.stdout
   const line = await parseWithYargs(words, { tree, path, command, version, columns })
   if (line.kind === 'completion') {
-    const { completionScript } = await import('./completion.ts')
+    const { completionScript } = await import('./parsing/completion.ts')
     void io.stdout.write(completionScript(line.shell ?? io.env['SHELL'] ?? 'bash'))
     return 0
   }

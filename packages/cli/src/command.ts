@@ -1,7 +1,7 @@
 // The definition of a command. Every call loads the tree of names and descriptions
 // (`command-tree.ts`); a command's options and code are loaded only when it is called.
 import type { InferredOptionTypes, Options, PositionalOptions } from 'yargs'
-import type { CliIo } from './io.ts'
+import type { CliIo } from './io/io.ts'
 
 export interface CommandContext {
   readonly io: CliIo

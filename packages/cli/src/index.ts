@@ -3,6 +3,6 @@ export {
   type Command,
   defineCommand,
 } from './command.ts'
+export { loginSource } from './connection/login-source.ts'
 export { CommandError, UsageError } from './errors.ts'
-export type { CliIo } from './io.ts'
-export { loginSource } from './login-source.ts'
+export type { CliIo } from './io/io.ts'

@@ -1,12 +1,11 @@
-// Control characters at a terminal, files that are too large, and patterns that backtrack.
+// Control characters at a terminal, and files that are too large.
 import { truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { Writable } from 'node:stream'
 import t from 'tap'
-import { StreamOutput } from './io.ts'
-import { namePattern } from './kafka/name-pattern.ts'
+import { StreamOutput } from './io/io.ts'
+import { readText } from './io/read-text.ts'
 import { styled } from './output/style.ts'
-import { readText } from './read-text.ts'
 
 function outputTo(isTTY: boolean) {
   const chunks: Buffer[] = []
@@ -42,15 +41,4 @@ t.test('a file that is too large is refused with the limit', async t => {
   const path = join(t.testdir({ 'large.json': '' }), 'large.json')
   truncateSync(path, 300 * 1024 * 1024)
   t.throws(() => readText(path), /larger than \d+ bytes/)
-})
-
-t.test('name patterns match whole names without backtracking', async t => {
-  t.notOk(namePattern('(a+)+b').test('a'.repeat(249)))
-  t.same(
-    ['a', 'bb', 'ab'].map(name => namePattern('a, b+').test(name)),
-    [true, true, false],
-  )
-  t.ok(namePattern('(?!a).*').test('b'))
-  t.throws(() => namePattern('(?=a)(a+)+b').test('a'.repeat(249)), /takes more than/)
-  t.throws(() => namePattern('('), /invalid regex/)
 })

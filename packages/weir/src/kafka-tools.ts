@@ -1,5 +1,5 @@
 // Entry of the scripts in bin/kafka. Those that need the broker itself are of this package.
-import { type OtherTool, runKafkaToolProcess } from '@weir/cli/kafka'
+import { type OtherTool, runKafkaToolProcess } from '@weir/kafka-tools'
 
 const OWN_TOOLS: ReadonlyMap<string, OtherTool> = new Map<string, OtherTool>([
   [

@@ -2,7 +2,7 @@
 import { BenchError, formatReport, runBench, SCENARIOS, scenarioByName } from '@weir/bench'
 import { NetError } from '@weir/core'
 import { defineCommand } from '../command.ts'
-import { bootstrapText, commandEnv } from '../connect.ts'
+import { bootstrapText, commandEnv } from '../connection/connect.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { bootstrapOption, jsonOption } from '../options.ts'
 import { printJson } from '../output/json.ts'

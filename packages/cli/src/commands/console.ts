@@ -5,7 +5,7 @@ import { type Address, Connection, parseAddresses } from '@weir/client'
 import { hostBeforePort, isWildcard } from '@weir/core'
 import { consoleCallApi } from '@weir/protocol'
 import { defineCommand } from '../command.ts'
-import { bootstrapText, commandEnv, timeoutMsOf } from '../connect.ts'
+import { bootstrapText, commandEnv, timeoutMsOf } from '../connection/connect.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { bootstrapOption } from '../options.ts'
 

@@ -9,12 +9,12 @@ import {
   type TopicPartition,
 } from '@weir/client'
 import { defineCommand } from '../command.ts'
-import { timeoutMsOf, withCluster } from '../connect.ts'
+import { timeoutMsOf, withCluster } from '../connection/connect.ts'
+import { orOutage } from '../connection/outage.ts'
 import { UsageError } from '../errors.ts'
-import type { CliIo } from '../io.ts'
-import { findTopics } from '../names.ts'
+import type { CliIo } from '../io/io.ts'
+import { findTopics } from '../lookups/names.ts'
 import { bootstrapOption } from '../options.ts'
-import { orOutage } from '../outage.ts'
 import {
   type PrintableRecord,
   parseRecordFormat,

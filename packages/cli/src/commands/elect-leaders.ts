@@ -1,11 +1,11 @@
 // weir elect-leaders: makes the preferred replica the leader again, or elects an unclean leader.
 import { type ElectionOutcome, type ElectionType, electLeaders } from '@weir/client'
 import { defineCommand } from '../command.ts'
-import { withCluster } from '../connect.ts'
+import { withCluster } from '../connection/connect.ts'
+import { selectedPartitions, topicsOrAll } from '../lookups/selected-partitions.ts'
 import { bootstrapOption, jsonOption, topicsPositional, yesOption } from '../options.ts'
 import { confirm } from '../output/confirm.ts'
 import { printJson } from '../output/json.ts'
-import { selectedPartitions, topicsOrAll } from '../selected-partitions.ts'
 
 export const electLeadersCommand = defineCommand({
   positionals: topicsPositional,

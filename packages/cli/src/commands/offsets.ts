@@ -1,12 +1,12 @@
 // weir offsets
 import { listOffsets, OFFSET_EARLIEST, OFFSET_LATEST, OFFSET_MAX_TIMESTAMP } from '@weir/client'
 import { defineCommand } from '../command.ts'
-import { withCluster } from '../connect.ts'
+import { withCluster } from '../connection/connect.ts'
 import { throwFirst } from '../errors.ts'
+import { selectedPartitions } from '../lookups/selected-partitions.ts'
 import { bootstrapOption, jsonOption } from '../options.ts'
 import { printJson } from '../output/json.ts'
 import { renderTable } from '../output/table.ts'
-import { selectedPartitions } from '../selected-partitions.ts'
 import { formatTimestamp, parseDurationMs, parseTimestampMs } from '../values/duration.ts'
 import { parseTopicSelection } from '../values/key-values.ts'
 

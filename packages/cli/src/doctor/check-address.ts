@@ -13,10 +13,14 @@ import {
 } from '@weir/client'
 import { type Env, errorMessage, isWildcard, NetError } from '@weir/core'
 import { isForbidden } from '../errors.ts'
-import { featuresOff } from '../features-off.ts'
-import { abortCommandOf, DEFAULT_MIN_AGE_MS, hangingTransactions } from '../hanging-transactions.ts'
+import { featuresOff } from '../lookups/features-off.ts'
+import {
+  abortCommandOf,
+  DEFAULT_MIN_AGE_MS,
+  hangingTransactions,
+} from '../lookups/hanging-transactions.ts'
+import { quorumOf } from '../lookups/quorum-of.ts'
 import { counted } from '../output/counted.ts'
-import { quorumOf } from '../quorum-of.ts'
 import { bad, doubtful, type Finding, good } from './finding.ts'
 
 const MAX_CLOCK_STEP_MS = 1_000

@@ -10,7 +10,7 @@ import {
   nodeListeners,
   securityProtocolOf,
 } from '@weir/settings'
-import { createClientEnv } from '../client-env.ts'
+import { createClientEnv } from '../connection/client-env.ts'
 import { bad, type Finding } from './finding.ts'
 
 /** Files, texts and passwords of stores. They are the same for clients and brokers. */

@@ -8,7 +8,7 @@ import {
   loadSettings,
   nodeListeners,
 } from '@weir/settings'
-import { loginSource } from '../login-source.ts'
+import { loginSource } from '../connection/login-source.ts'
 import { checkCertificates } from './check-certificates.ts'
 import { refusedDirectories } from './check-data.ts'
 import { bad, doubtful, type Finding, good } from './finding.ts'

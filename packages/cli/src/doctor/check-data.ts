@@ -6,7 +6,7 @@ import { DiskError, errorMessage, OperatorError } from '@weir/core'
 import { roomOf } from '@weir/core/node'
 import { type AcceptedLoss, acceptLoss, inspectDataDirectory } from '@weir/log'
 import { acceptLostEntries, type LostEntries } from '@weir/quorum'
-import { createClientEnv } from '../client-env.ts'
+import { createClientEnv } from '../connection/client-env.ts'
 import { CommandError } from '../errors.ts'
 import { bad, doubtful, type Finding, good } from './finding.ts'
 

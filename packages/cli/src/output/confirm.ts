@@ -1,7 +1,7 @@
 // Asks the user to confirm a deletion by typing a name. --yes skips the question.
 import { createInterface } from 'node:readline'
 import { CommandError } from '../errors.ts'
-import type { CliIo } from '../io.ts'
+import type { CliIo } from '../io/io.ts'
 
 export interface Confirmation {
   /** One sentence about what will be lost. */

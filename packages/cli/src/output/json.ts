@@ -1,5 +1,5 @@
 // JSON output: indented for single results, one line per item for streams.
-import type { CliIo } from '../io.ts'
+import type { CliIo } from '../io/io.ts'
 
 export function printJson(io: CliIo, value: unknown): void {
   void io.stdout.write(`${JSON.stringify(value, replaceMaps, 2)}\n`)

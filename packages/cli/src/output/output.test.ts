@@ -1,6 +1,6 @@
 import t from 'tap'
 import { CommandError, UsageError } from '../errors.ts'
-import type { Output } from '../io.ts'
+import type { Output } from '../io/io.ts'
 import { memoryIo } from '../testing/memory-io.ts'
 import { parseJsonRecord } from '../values/json-record.ts'
 import { confirm } from './confirm.ts'

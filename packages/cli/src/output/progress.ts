@@ -1,5 +1,5 @@
 // A progress line that is rewritten in place. It is only shown on a terminal.
-import type { CliIo } from '../io.ts'
+import type { CliIo } from '../io/io.ts'
 import { control } from './style.ts'
 
 const INTERVAL_MS = 200

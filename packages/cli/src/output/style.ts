@@ -1,6 +1,6 @@
 // Colours, used only if the output supports and wants them.
 import { styleText } from 'node:util'
-import type { Output } from '../io.ts'
+import type { Output } from '../io/io.ts'
 
 export type Style = 'bold' | 'dim' | 'red' | 'green' | 'yellow' | 'cyan'
 

@@ -1,7 +1,7 @@
 // Plain-text tables: columns as wide as their longest cell and separated by two blanks, a bold
 // header on a terminal, numbers aligned right, no trailing blanks. The format is the same in a
 // pipe, for use with awk.
-import type { Output } from '../io.ts'
+import type { Output } from '../io/io.ts'
 import { type Style, styled } from './style.ts'
 
 export interface Column<Row> {

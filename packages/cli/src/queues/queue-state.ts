@@ -11,7 +11,7 @@ import {
 } from '@weir/client'
 import { errorCodes, KafkaError } from '@weir/protocol'
 import { CommandError } from '../errors.ts'
-import { unknownGroup } from '../names.ts'
+import { unknownGroup } from '../lookups/names.ts'
 
 export interface PartitionState extends QueuePartition {
   readonly topic: string

@@ -2,9 +2,9 @@
 import { parseAddresses } from '@weir/client'
 import { errorMessage, hostBeforePort, isLoopback } from '@weir/core'
 import type { SchemaReference, SchemaType } from '@weir/schemas'
-import { bootstrapText, clientSetting, timeoutMsOf } from '../connect.ts'
+import { bootstrapText, clientSetting, timeoutMsOf } from '../connection/connect.ts'
 import { CommandError, UsageError } from '../errors.ts'
-import type { CliIo } from '../io.ts'
+import type { CliIo } from '../io/io.ts'
 import type { RegistryArguments } from './registry-options.ts'
 
 export interface Reference {

@@ -1,6 +1,6 @@
 // How commands find the schema registry.
 import type { Options } from 'yargs'
-import type { ConnectArguments } from '../connect.ts'
+import type { ConnectArguments } from '../connection/connect.ts'
 
 export const registryOption = {
   registry: {

@@ -2,7 +2,7 @@
 import { SCHEMA_TYPES, type SchemaType } from '@weir/schemas'
 import type { Options } from 'yargs'
 import { UsageError } from '../errors.ts'
-import { readText } from '../read-text.ts'
+import { readText } from '../io/read-text.ts'
 import type { NewSchema, Reference } from './registry-client.ts'
 
 export const schemaFilePositionals = {

@@ -1,6 +1,6 @@
 // In-memory streams for tests of whole commands.
 import { Readable } from 'node:stream'
-import type { CliIo, Output } from '../io.ts'
+import type { CliIo, Output } from '../io/io.ts'
 
 class MemoryOutput implements Output {
   readonly isTerminal = false

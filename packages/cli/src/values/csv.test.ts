@@ -1,6 +1,6 @@
 import t from 'tap'
-import { parseGroupFile, toCsvFile } from '../group-file.ts'
 import { csvRows } from './csv.ts'
+import { parseGroupFile, toCsvFile } from './group-file.ts'
 
 const EXPECTED = [
   ['billing', 'orders', '0', '2'],

@@ -1,8 +1,8 @@
 // kafka-delegation-tokens against a node in this process, and a log-in with what it made.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { runKafkaTool } from '@weir/cli/kafka'
 import { memoryIo } from '@weir/cli/testing'
+import { runKafkaTool } from '@weir/kafka-tools'
 import t from 'tap'
 import { startWeir } from '../index.ts'
 

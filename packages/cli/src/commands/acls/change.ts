@@ -1,7 +1,7 @@
 // weir acls add, weir acls remove
 import { type AclBinding, createAcls, deleteAcls } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { CommandError } from '../../errors.ts'
 import { bootstrapOption } from '../../options.ts'
 import {

@@ -1,7 +1,7 @@
 // weir acls suggest: the ACLs that a user's last requests needed, as commands that add them.
 import { type RecentNeed, recentNeeds } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { CommandError } from '../../errors.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { printJson } from '../../output/json.ts'

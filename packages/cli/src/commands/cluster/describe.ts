@@ -1,11 +1,11 @@
 // weir cluster describe
 import { type DescribedQuorum, describeCluster, formatAddress } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
+import { quorumOf } from '../../lookups/quorum-of.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { printJson } from '../../output/json.ts'
 import { renderFields, renderTable } from '../../output/table.ts'
-import { quorumOf } from '../../quorum-of.ts'
 
 interface DescribedNode {
   readonly nodeId: number

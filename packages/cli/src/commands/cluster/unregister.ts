@@ -7,7 +7,7 @@ import {
   unregisterBroker,
 } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { CommandError, UsageError } from '../../errors.ts'
 import { bootstrapOption, jsonOption, yesOption } from '../../options.ts'
 import { confirm } from '../../output/confirm.ts'

@@ -1,13 +1,13 @@
 // weir configs get
 import { type ConfigEntry, describeConfigs } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { CommandError } from '../../errors.ts'
-import { unknownTopic } from '../../names.ts'
+import { unknownTopic } from '../../lookups/names.ts'
+import { noSuchSetting } from '../../lookups/setting-names.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { printJson } from '../../output/json.ts'
 import { renderTable } from '../../output/table.ts'
-import { noSuchSetting } from '../../setting-names.ts'
 import { parseConfigResource } from '../../values/config-resource.ts'
 
 export const getConfigsCommand = defineCommand({

@@ -1,10 +1,10 @@
 // weir configs set
 import { alterConfigs } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
+import { secretsAmong, withSuggestion } from '../../lookups/setting-names.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { printJson } from '../../output/json.ts'
-import { secretsAmong, withSuggestion } from '../../setting-names.ts'
 import { describeResource, parseConfigResource } from '../../values/config-resource.ts'
 import { parseKeyValues } from '../../values/key-values.ts'
 

@@ -1,10 +1,10 @@
 // weir configs unset
 import { alterConfigs } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
+import { refuseUnknownNames } from '../../lookups/setting-names.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { printJson } from '../../output/json.ts'
-import { refuseUnknownNames } from '../../setting-names.ts'
 import { describeResource, parseConfigResource } from '../../values/config-resource.ts'
 
 export const unsetConfigsCommand = defineCommand({

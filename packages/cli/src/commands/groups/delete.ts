@@ -1,9 +1,9 @@
 // weir groups delete
 import { deleteGroup } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { CommandError } from '../../errors.ts'
-import { describeExistingGroup } from '../../existing-group.ts'
+import { describeExistingGroup } from '../../lookups/existing-group.ts'
 import { bootstrapOption, jsonOption, yesOption } from '../../options.ts'
 import { confirm } from '../../output/confirm.ts'
 import { counted } from '../../output/counted.ts'

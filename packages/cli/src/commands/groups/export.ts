@@ -1,13 +1,13 @@
 // weir groups export: writes the committed offsets of groups to standard output.
 import { comparePartitions, fetchGroupOffsets, listGroups } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { CommandError, UsageError } from '../../errors.ts'
-import { type ExportedGroup, toCsvFile, toJsonFile } from '../../group-file.ts'
-import { unknownGroup } from '../../names.ts'
+import { unknownGroup } from '../../lookups/names.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { counted } from '../../output/counted.ts'
 import { sanitise } from '../../output/table.ts'
+import { type ExportedGroup, toCsvFile, toJsonFile } from '../../values/group-file.ts'
 
 export const exportGroupsCommand = defineCommand({
   positionals: {

@@ -9,15 +9,15 @@ import {
   partitionKey,
 } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { throwFirst, UsageError } from '../../errors.ts'
-import { refuseActiveGroup } from '../../existing-group.ts'
-import { type ExportedGroup, parseGroupFile } from '../../group-file.ts'
+import { readText } from '../../io/read-text.ts'
+import { refuseActiveGroup } from '../../lookups/existing-group.ts'
 import { bootstrapOption, executeOption, jsonOption, NOTHING_CHANGED } from '../../options.ts'
 import { counted } from '../../output/counted.ts'
 import { printJson } from '../../output/json.ts'
 import { renderTable } from '../../output/table.ts'
-import { readText } from '../../read-text.ts'
+import { type ExportedGroup, parseGroupFile } from '../../values/group-file.ts'
 
 interface Row {
   readonly group: string

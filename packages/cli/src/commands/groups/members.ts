@@ -1,9 +1,9 @@
 // weir groups members
 import { comparePartitions, type GroupMember, type TopicPartition } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
-import { describeExistingGroup } from '../../existing-group.ts'
-import { isSettled, reconciliationOf } from '../../group-members.ts'
+import { withCluster } from '../../connection/connect.ts'
+import { describeExistingGroup } from '../../lookups/existing-group.ts'
+import { isSettled, reconciliationOf } from '../../lookups/group-members.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { printJson } from '../../output/json.ts'
 import { renderTable } from '../../output/table.ts'

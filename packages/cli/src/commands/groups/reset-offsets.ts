@@ -11,9 +11,11 @@ import {
   type TopicPartition,
 } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { CommandError, throwFirst, UsageError } from '../../errors.ts'
-import { refuseActiveGroup } from '../../existing-group.ts'
+import { readText } from '../../io/read-text.ts'
+import { refuseActiveGroup } from '../../lookups/existing-group.ts'
+import { selectedPartitions } from '../../lookups/selected-partitions.ts'
 import {
   bootstrapOption,
   executeOption,
@@ -24,8 +26,6 @@ import {
 import { counted } from '../../output/counted.ts'
 import { printJson } from '../../output/json.ts'
 import { renderTable } from '../../output/table.ts'
-import { readText } from '../../read-text.ts'
-import { selectedPartitions } from '../../selected-partitions.ts'
 import { parseTopicSelection } from '../../values/key-values.ts'
 import {
   type OffsetMove,

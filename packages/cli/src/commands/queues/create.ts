@@ -1,11 +1,11 @@
 // weir queues create: a topic, its share group and its dead letter topic, in one step.
 import { alterConfigs, createTopics } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { throwFirst } from '../../errors.ts'
-import { featuresOff } from '../../features-off.ts'
+import { featuresOff } from '../../lookups/features-off.ts'
+import { withSuggestion } from '../../lookups/setting-names.ts'
 import { bootstrapOption } from '../../options.ts'
-import { withSuggestion } from '../../setting-names.ts'
 import { checkInteger, parseKeyValues } from '../../values/key-values.ts'
 
 const MAX_PARTITIONS = 100_000

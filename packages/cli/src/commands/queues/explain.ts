@@ -1,7 +1,7 @@
 // weir queues explain: the life of one record in share groups.
 import type { Cluster } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { CommandError, UsageError } from '../../errors.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { printJson } from '../../output/json.ts'

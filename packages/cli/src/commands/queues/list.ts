@@ -1,7 +1,7 @@
 // weir queues list: what waits, is held, failed and died in each queue.
 import { type Cluster, deadLetterTopicOf, openDeadLetters, waitingLetters } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { isForbidden, UsageError } from '../../errors.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { printJson } from '../../output/json.ts'

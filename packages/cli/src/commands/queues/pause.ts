@@ -1,7 +1,7 @@
 // weir queues pause and resume: members get no records of a group, or of one of its tenants.
 import { alterConfigs, type Cluster, describeConfigs } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { UsageError } from '../../errors.ts'
 import { bootstrapOption } from '../../options.ts'
 import { shareGroupIds } from '../../queues/queue-state.ts'

@@ -1,7 +1,7 @@
 // weir queues peek: the records that members get next. No delivery is counted.
 import { type Cluster, type ConsumerRecord, Fetcher, type TopicPartition } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { type PrintableRecord, parseRecordFormat } from '../../output/record-format.ts'
 import { recordToJson } from '../../output/record-json.ts'

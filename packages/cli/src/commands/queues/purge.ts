@@ -1,7 +1,7 @@
 // weir queues purge: gives up what waits in a queue, all of it or that of a tenant or a key.
 import { purgeQueue } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { bootstrapOption, yesOption } from '../../options.ts'
 import { confirm } from '../../output/confirm.ts'
 import { counted } from '../../output/counted.ts'

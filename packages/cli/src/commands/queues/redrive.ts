@@ -9,7 +9,7 @@ import {
   waitingLetters,
 } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { CommandError, UsageError } from '../../errors.ts'
 import { bootstrapOption, executeOption, jsonOption, NOTHING_CHANGED } from '../../options.ts'
 import { printJson } from '../../output/json.ts'

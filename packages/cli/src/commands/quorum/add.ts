@@ -7,7 +7,7 @@ import {
   parseAddresses,
 } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { CommandError, UsageError } from '../../errors.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { printJson } from '../../output/json.ts'

@@ -1,7 +1,7 @@
 // weir quorum remove: removes a voter, which then is an observer or can be switched off.
 import { describeCluster, describeQuorum, removeVoter } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { CommandError } from '../../errors.ts'
 import { bootstrapOption, jsonOption, yesOption } from '../../options.ts'
 import { confirm } from '../../output/confirm.ts'

@@ -1,7 +1,7 @@
 // weir quotas set, weir quotas unset
 import { alterQuotas } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { UsageError } from '../../errors.ts'
 import { bootstrapOption } from '../../options.ts'
 import { nearest } from '../../values/nearest.ts'

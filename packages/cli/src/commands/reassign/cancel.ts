@@ -2,12 +2,12 @@
 // replicas.
 import { alterReassignments } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { throwFirst } from '../../errors.ts'
+import { selectedPartitions, topicsOrAll } from '../../lookups/selected-partitions.ts'
 import { bootstrapOption, jsonOption, topicsPositional } from '../../options.ts'
 import { printJson } from '../../output/json.ts'
 import { movesUnderWay } from '../../reassign/progress.ts'
-import { selectedPartitions, topicsOrAll } from '../../selected-partitions.ts'
 
 export const cancelReassignmentsCommand = defineCommand({
   positionals: topicsPositional,

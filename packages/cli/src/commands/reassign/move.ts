@@ -7,9 +7,10 @@ import {
   type TopicInfo,
 } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { CommandError, throwFirst, UsageError } from '../../errors.ts'
-import { findTopics } from '../../names.ts'
+import { readText } from '../../io/read-text.ts'
+import { findTopics } from '../../lookups/names.ts'
 import {
   bootstrapOption,
   executeOption,
@@ -19,7 +20,6 @@ import {
 } from '../../options.ts'
 import { printJson } from '../../output/json.ts'
 import { renderTable } from '../../output/table.ts'
-import { readText } from '../../read-text.ts'
 import {
   addedBy,
   movesBetween,

@@ -1,15 +1,15 @@
 // weir reassign verify: reports whether moves are complete, and then removes their throttle.
 import { type Cluster, listTopics } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { isForbidden } from '../../errors.ts'
-import type { CliIo } from '../../io.ts'
+import type { CliIo } from '../../io/io.ts'
+import { selectedPartitions } from '../../lookups/selected-partitions.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { printJson } from '../../output/json.ts'
 import { renderTable } from '../../output/table.ts'
 import { type MoveProgress, movesUnderWay, PROGRESS_COLUMNS } from '../../reassign/progress.ts'
 import { type RemovedThrottle, removeThrottle } from '../../reassign/throttle.ts'
-import { selectedPartitions } from '../../selected-partitions.ts'
 import { parseTopicSelection } from '../../values/key-values.ts'
 
 const POLL_MS = 500

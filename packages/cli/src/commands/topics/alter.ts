@@ -1,12 +1,12 @@
 // weir topics alter
 import { alterConfigs, createPartitions } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { CommandError, throwFirst, UsageError } from '../../errors.ts'
-import { findTopics } from '../../names.ts'
+import { findTopics } from '../../lookups/names.ts'
+import { refuseUnknownNames, withSuggestion } from '../../lookups/setting-names.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { printJson } from '../../output/json.ts'
-import { refuseUnknownNames, withSuggestion } from '../../setting-names.ts'
 import { checkInteger, parseKeyValues } from '../../values/key-values.ts'
 
 const MAX_PARTITIONS = 100_000

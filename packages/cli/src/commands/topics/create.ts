@@ -1,12 +1,12 @@
 // weir topics create
 import { createTopics } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { throwFirst, UsageError } from '../../errors.ts'
+import { withSuggestion } from '../../lookups/setting-names.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { counted } from '../../output/counted.ts'
 import { printJson } from '../../output/json.ts'
-import { withSuggestion } from '../../setting-names.ts'
 import { checkInteger, parseKeyValues } from '../../values/key-values.ts'
 
 const MAX_PARTITIONS = 100_000

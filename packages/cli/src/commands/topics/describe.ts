@@ -7,19 +7,19 @@ import {
   type TopicInfo,
 } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { UsageError } from '../../errors.ts'
-import type { CliIo } from '../../io.ts'
-import { findTopics } from '../../names.ts'
-import { bootstrapOption, jsonOption } from '../../options.ts'
-import { printJson } from '../../output/json.ts'
-import { type Column, renderFields, renderTable } from '../../output/table.ts'
+import type { CliIo } from '../../io/io.ts'
+import { findTopics } from '../../lookups/names.ts'
 import {
   HEALTH_FILTERS,
   type HealthFilter,
   type PartitionHealth,
   partitionsInNeed,
-} from '../../topic-health.ts'
+} from '../../lookups/topic-health.ts'
+import { bootstrapOption, jsonOption } from '../../options.ts'
+import { printJson } from '../../output/json.ts'
+import { type Column, renderFields, renderTable } from '../../output/table.ts'
 
 export const describeTopicsCommand = defineCommand({
   positionals: {

@@ -8,11 +8,11 @@ import {
   type TopicPartition,
 } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { CommandError, UsageError } from '../../errors.ts'
+import { selectedPartitions } from '../../lookups/selected-partitions.ts'
 import { bootstrapOption, yesOption } from '../../options.ts'
 import { confirm } from '../../output/confirm.ts'
-import { selectedPartitions } from '../../selected-partitions.ts'
 import { parseTopicSelection } from '../../values/key-values.ts'
 
 export const abortTransactionCommand = defineCommand({

@@ -1,9 +1,9 @@
 // weir transactions describe
 import { type DescribedTransaction, describeTransaction } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
 import { CommandError } from '../../errors.ts'
-import type { Output } from '../../io.ts'
+import type { Output } from '../../io/io.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { printJson } from '../../output/json.ts'
 import { renderFields } from '../../output/table.ts'

@@ -1,17 +1,17 @@
 // weir transactions find-hanging
 import { findHangingTransactions, type OpenTransaction } from '@weir/client'
 import { defineCommand } from '../../command.ts'
-import { withCluster } from '../../connect.ts'
+import { withCluster } from '../../connection/connect.ts'
+import type { Output } from '../../io/io.ts'
 import {
   abortCommandOf,
   DEFAULT_MIN_AGE_MS,
   hangingTransactions,
-} from '../../hanging-transactions.ts'
-import type { Output } from '../../io.ts'
+} from '../../lookups/hanging-transactions.ts'
+import { selectedPartitions } from '../../lookups/selected-partitions.ts'
 import { bootstrapOption, jsonOption, topicsPositional } from '../../options.ts'
 import { printJson } from '../../output/json.ts'
 import { renderTable } from '../../output/table.ts'
-import { selectedPartitions } from '../../selected-partitions.ts'
 import { formatDurationMs, parseDurationMs } from '../../values/duration.ts'
 import { parseTopicSelection } from '../../values/key-values.ts'
 
