@@ -9,6 +9,7 @@ import { resetOffsets } from './consumer-groups-reset.ts'
 import { knownWords } from './group-arguments.ts'
 import { chosenGroups, listConsumerGroups, splitTopic } from './group-names.ts'
 import { removeOffsets } from './group-offsets-removal.ts'
+import { groupOptions, RELATIVE_RESETS } from './group-options.ts'
 
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets', 'validate-regex']
 const MIN_COLUMN = 15
@@ -18,35 +19,12 @@ const LIST_GAP = 10
 export const consumerGroupsTool: KafkaTool = {
   description:
     'This tool helps to list, describe, delete and manage the offsets of consumer groups.',
-  options: {
+  options: groupOptions({
+    ...RELATIVE_RESETS,
     'all-groups': { value: 'none', doc: 'All groups (describe, delete, reset-offsets).' },
     'all-topics': { value: 'none', doc: 'All topics of the group (reset-offsets).' },
-    'bootstrap-server': { value: 'required', doc: 'REQUIRED: the addresses to connect to.' },
-    'by-duration': { value: 'required', doc: "Reset to a duration ago, 'PnDTnHnMnS'." },
-    'command-config': { value: 'required', doc: 'A file of client settings.' },
-    delete: { value: 'none', doc: 'Delete groups.' },
-    'delete-offsets': { value: 'none', doc: 'Delete offsets of topics of a group.' },
-    describe: { value: 'none', doc: 'Describe groups and their lag.' },
-    'dry-run': { value: 'none', doc: 'Only show the result of reset-offsets.' },
-    execute: { value: 'none', doc: 'Do the reset.' },
-    export: { value: 'none', doc: 'Print the result of reset-offsets as CSV.' },
-    'from-file': { value: 'required', doc: 'Reset to the offsets in a CSV file.' },
     group: { value: 'required', repeats: true, doc: 'The group.' },
     list: { value: 'none', doc: 'List groups.' },
-    members: { value: 'none', doc: 'Describe members.' },
-    offsets: { value: 'none', doc: 'Describe offsets (the default).' },
-    'reset-offsets': { value: 'none', doc: 'Reset the offsets of a group without members.' },
-    'shift-by': { value: 'required', doc: 'Reset by n records, back if negative.' },
-    state: {
-      value: 'optional',
-      doc: 'Describe the state; with --list show it, or only groups in these states.',
-    },
-    timeout: { value: 'required', doc: 'Milliseconds that may pass.' },
-    'to-current': { value: 'none', doc: 'Reset to the current offset.' },
-    'to-datetime': { value: 'required', doc: "Reset to a time, 'YYYY-MM-DDThh:mm:ss.sss'." },
-    'to-earliest': { value: 'none', doc: 'Reset to the first offset.' },
-    'to-latest': { value: 'none', doc: 'Reset to the end.' },
-    'to-offset': { value: 'required', doc: 'Reset to an offset.' },
     topic: {
       value: 'required',
       repeats: true,
@@ -54,8 +32,7 @@ export const consumerGroupsTool: KafkaTool = {
     },
     type: { value: 'optional', doc: 'With --list: show the type, or only groups of these types.' },
     'validate-regex': { value: 'required', doc: 'Check an RE2 expression.' },
-    verbose: { value: 'none', doc: 'Show more.' },
-  },
+  }),
   hasTimeout: true,
   async run(context) {
     const { options } = context

@@ -14,6 +14,7 @@ import {
   type DependentOptions,
   printGroups,
 } from './group-arguments.ts'
+import { groupOptions } from './group-options.ts'
 import { describeShareGroups } from './share-groups-describe.ts'
 import { deleteShareOffsets, resetShareOffsets } from './share-groups-offsets.ts'
 
@@ -28,40 +29,18 @@ const STATES = ['Dead', 'Stable', 'Empty']
 
 export const shareGroupsTool: KafkaTool = {
   description: 'This tool helps to list, describe, delete and manage the offsets of share groups.',
-  options: {
+  options: groupOptions({
     'all-groups': { value: 'none', doc: 'All share groups (describe, delete).' },
     'all-topics': { value: 'none', doc: 'All topics of the group (reset-offsets).' },
-    'bootstrap-server': { value: 'required', doc: 'REQUIRED: the addresses to connect to.' },
-    'command-config': { value: 'required', doc: 'A file of client settings.' },
-    delete: { value: 'none', doc: 'Delete groups.' },
-    'delete-offsets': { value: 'none', doc: 'Delete offsets of topics of a group.' },
     describe: { value: 'none', doc: 'Describe groups and their offsets.' },
-    'dry-run': { value: 'none', doc: 'Only show the result of reset-offsets.' },
-    execute: { value: 'none', doc: 'Do the reset.' },
-    export: { value: 'none', doc: 'Print the result of reset-offsets as CSV.' },
-    'from-file': { value: 'required', doc: 'Reset to the offsets in a CSV file.' },
     group: { value: 'required', repeats: true, doc: 'The share group.' },
     list: { value: 'none', doc: 'List share groups.' },
-    members: { value: 'none', doc: 'Describe members.' },
-    offsets: { value: 'none', doc: 'Describe offsets (the default).' },
-    'reset-offsets': { value: 'none', doc: 'Reset the offsets of a group without members.' },
-    state: {
-      value: 'optional',
-      doc: 'Describe the state; with --list show it, or only groups in these states.',
-    },
-    timeout: { value: 'required', doc: 'Milliseconds that may pass.' },
-    'to-current': { value: 'none', doc: 'Reset to the current offset.' },
-    'to-datetime': { value: 'required', doc: "Reset to a time, 'YYYY-MM-DDThh:mm:ss.sss'." },
-    'to-earliest': { value: 'none', doc: 'Reset to the first offset.' },
-    'to-latest': { value: 'none', doc: 'Reset to the end.' },
-    'to-offset': { value: 'required', doc: 'Reset to an offset.' },
     topic: {
       value: 'required',
       repeats: true,
       doc: 'The topic; for reset-offsets also topic:1,2 for some partitions.',
     },
-    verbose: { value: 'none', doc: 'Show more.' },
-  },
+  }),
   hasTimeout: true,
   async run(context) {
     const { options } = context

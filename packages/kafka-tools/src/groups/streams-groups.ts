@@ -14,6 +14,7 @@ import {
   type DependentOptions,
   printGroups,
 } from './group-arguments.ts'
+import { groupOptions, RELATIVE_RESETS } from './group-options.ts'
 import { deleteStreamsGroups, deleteStreamsOffsets } from './streams-groups-delete.ts'
 import { describeStreamsGroups } from './streams-groups-describe.ts'
 import { resetStreamsOffsets } from './streams-groups-reset.ts'
@@ -32,13 +33,10 @@ const STATES = ['Empty', 'NotReady', 'Stable', 'Assigning', 'Reconciling', 'Dead
 export const streamsGroupsTool: KafkaTool = {
   description:
     'This tool helps to list, describe, delete and manage the offsets of streams groups.',
-  options: {
+  options: groupOptions({
+    ...RELATIVE_RESETS,
     'all-groups': { value: 'none', doc: 'All streams groups.' },
     'all-input-topics': { value: 'none', doc: 'All topics that the application reads.' },
-    'bootstrap-server': { value: 'required', doc: 'REQUIRED: the addresses to connect to.' },
-    'by-duration': { value: 'required', doc: "Reset to a duration ago, 'PnDTnHnMnS'." },
-    'command-config': { value: 'required', doc: 'A file of client settings.' },
-    delete: { value: 'none', doc: 'Delete groups.' },
     'delete-all-internal-topics': {
       value: 'none',
       doc: 'With --delete or --reset-offsets --execute: delete the internal topics, too.',
@@ -48,12 +46,6 @@ export const streamsGroupsTool: KafkaTool = {
       repeats: true,
       doc: 'With --reset-offsets --execute: delete this internal topic.',
     },
-    'delete-offsets': { value: 'none', doc: 'Delete offsets of topics of a group.' },
-    describe: { value: 'none', doc: 'Describe groups and their lag.' },
-    'dry-run': { value: 'none', doc: 'Only show the result of reset-offsets.' },
-    execute: { value: 'none', doc: 'Do the reset.' },
-    export: { value: 'none', doc: 'Print the result of reset-offsets as CSV.' },
-    'from-file': { value: 'required', doc: 'Reset to the offsets in a CSV file.' },
     group: { value: 'required', repeats: true, doc: 'The streams group.' },
     'input-topic': {
       value: 'required',
@@ -61,26 +53,11 @@ export const streamsGroupsTool: KafkaTool = {
       doc: 'The input topic, or topic:1,2 for some partitions.',
     },
     list: { value: 'none', doc: 'List streams groups.' },
-    members: { value: 'none', doc: 'Describe members.' },
-    offsets: { value: 'none', doc: 'Describe offsets (the default).' },
-    'reset-offsets': { value: 'none', doc: 'Reset the offsets of a group without members.' },
-    'shift-by': { value: 'required', doc: 'Reset by n records, back if negative.' },
-    state: {
-      value: 'optional',
-      doc: 'Describe the state; with --list show it, or only groups in these states.',
-    },
-    timeout: { value: 'required', doc: 'Milliseconds that may pass.' },
-    'to-current': { value: 'none', doc: 'Reset to the current offset.' },
-    'to-datetime': { value: 'required', doc: "Reset to a time, 'YYYY-MM-DDThh:mm:ss.sss'." },
-    'to-earliest': { value: 'none', doc: 'Reset to the first offset.' },
-    'to-latest': { value: 'none', doc: 'Reset to the end.' },
-    'to-offset': { value: 'required', doc: 'Reset to an offset.' },
     topology: {
       value: 'none',
       doc: 'Describe the topology, which only brokers with a plugin for it store.',
     },
-    verbose: { value: 'none', doc: 'Show more.' },
-  },
+  }),
   hasTimeout: true,
   async run(context) {
     const { options } = context
