@@ -99,6 +99,12 @@ export {
   type LogDirMove,
 } from './admin/log-dirs.ts'
 export {
+  NothingToShiftError,
+  type PlannedOffset,
+  planOffsets,
+  type ResetTarget,
+} from './admin/offset-plan.ts'
+export {
   deleteRecords,
   type IsolationLevel,
   listOffsets,

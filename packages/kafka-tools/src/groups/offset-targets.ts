@@ -10,13 +10,12 @@ import {
   parseIsoDurationMs,
 } from '@weir/cli/toolkit'
 import {
-  type Cluster,
   type CommittedOffset,
   commitGroupOffsets,
-  listOffsets,
-  OFFSET_EARLIEST,
-  OFFSET_LATEST,
-  partitionKey,
+  NothingToShiftError,
+  type PlannedOffset,
+  planOffsets,
+  type ResetTarget,
   type TopicPartition,
 } from '@weir/client'
 import { ToolError } from '../parsing/option-parser.ts'
@@ -49,95 +48,59 @@ export async function planTargets(
   partitions: readonly (TopicPartition & { offset?: number })[],
   committed: readonly CommittedOffset[],
 ): Promise<Target[]> {
-  const { options, cluster } = context
-  const current = new Map(committed.map(item => [partitionKey(item), item.offset]))
-  const currentOf = ({ topic, partition }: TopicPartition): number | undefined =>
-    current.get(partitionKey({ topic, partition }))
-  if (options.has('to-earliest')) return await ask(cluster, partitions, OFFSET_EARLIEST)
-  if (options.has('to-latest')) return await ask(cluster, partitions, OFFSET_LATEST)
+  const scenario = scenarioOf(context)
+  const resets = partitions.map(({ topic, partition, offset }) => {
+    const isGiven = scenario.kind === 'offset' && offset !== undefined
+    const target: ResetTarget = isGiven ? { kind: 'offset', offset } : scenario
+    return { topic, partition, target }
+  })
+  try {
+    return (await planOffsets(context.cluster, resets, committed)).map(planned => {
+      const { topic, partition, from, to } = planned
+      // The Java tools leave a current offset as it is, even outside the log.
+      if (scenario.kind === 'current') return { topic, partition, offset: from ?? to }
+      warnOfChange(context, planned)
+      return { topic, partition, offset: to }
+    })
+  } catch (error) {
+    if (!(error instanceof NothingToShiftError)) throw error
+    throw new ToolError(
+      `Cannot shift offset for partition ${error.partitionName} since there is no current committed offset`,
+    )
+  }
+}
+
+function scenarioOf({ options }: ToolContext): ResetTarget {
+  if (options.has('to-earliest')) return { kind: 'earliest' }
+  if (options.has('to-latest')) return { kind: 'latest' }
+  if (options.has('to-current')) return { kind: 'current' }
   if (options.has('to-datetime')) {
-    const timestamp = parseDateTime(options.value('to-datetime') ?? '')
-    return await askByTime(context, partitions, timestamp)
+    return { kind: 'time', timestampMs: parseDateTime(options.value('to-datetime') ?? '') }
   }
   if (options.has('by-duration')) {
     const durationMs = parseIsoDurationMs(options.value('by-duration') ?? '')
     if (durationMs === null) throw new ToolError('Text cannot be parsed to a Duration')
-    return await askByTime(context, partitions, Date.now() - durationMs)
+    return { kind: 'time', timestampMs: Date.now() - durationMs }
   }
-  if (options.has('to-current')) {
-    const ends = await ask(cluster, partitions, OFFSET_LATEST)
-    return ends.map(end => ({ ...end, offset: currentOf(end) ?? end.offset }))
-  }
-  const shift = options.integer('shift-by')
-  const wanted = partitions.map(item => {
-    if (shift === undefined)
-      return { ...item, offset: item.offset ?? options.integer('to-offset') ?? 0 }
-    const offset = currentOf(item)
-    if (offset === undefined) {
-      throw new ToolError(
-        `Cannot shift offset for partition ${item.topic}-${item.partition} since there is no current committed offset`,
-      )
-    }
-    return { ...item, offset: offset + shift }
-  })
-  return await keepWithinLog(context, wanted)
+  const by = options.integer('shift-by')
+  if (by !== undefined) return { kind: 'shift', by }
+  return { kind: 'offset', offset: options.integer('to-offset') ?? 0 }
 }
 
-/** Offsets outside of the log become its first or end offset, with a warning. */
-async function keepWithinLog(context: ToolContext, wanted: readonly Target[]): Promise<Target[]> {
-  const first = await ask(context.cluster, wanted, OFFSET_EARLIEST)
-  const end = await ask(context.cluster, wanted, OFFSET_LATEST)
-  return wanted.map((item, index) => {
-    const earliest = first[index]?.offset ?? 0
-    const latest = end[index]?.offset ?? 0
-    const name = `${item.topic}-${item.partition}`
-    if (item.offset > latest) {
-      context.log(
-        'WARN',
-        `New offset (${item.offset}) is higher than latest offset for topic partition ${name}. Value will be set to ${latest}.`,
-        LOGGER,
-      )
-      return { ...item, offset: latest }
-    }
-    if (item.offset < earliest) {
-      context.log(
-        'WARN',
-        `New offset (${item.offset}) is lower than earliest offset for topic partition ${name}. Value will be set to ${earliest}.`,
-        LOGGER,
-      )
-      return { ...item, offset: earliest }
-    }
-    return item
-  })
-}
-
-async function askByTime(
-  context: ToolContext,
-  partitions: readonly TopicPartition[],
-  timestamp: number,
-): Promise<Target[]> {
-  const found = await ask(context.cluster, partitions, timestamp)
-  if (!found.some(item => item.offset < 0)) return found
-  const ends = await ask(context.cluster, partitions, OFFSET_LATEST)
-  return found.map((item, index) => {
-    if (item.offset >= 0) return item
+/** Prints the warning of the Java tools if the new offset is not the one that was asked for. */
+function warnOfChange(context: ToolContext, { topic, partition, wanted, to }: PlannedOffset): void {
+  if (wanted === null) {
     context.print(
-      `\nWarn: Partition ${item.partition} from topic ${item.topic} is empty. Falling back to latest known offset.\n`,
+      `\nWarn: Partition ${partition} from topic ${topic} is empty. Falling back to latest known offset.\n`,
     )
-    return { ...item, offset: ends[index]?.offset ?? 0 }
-  })
-}
-
-async function ask(
-  cluster: Cluster,
-  partitions: readonly TopicPartition[],
-  timestamp: number,
-): Promise<Target[]> {
-  const queries = partitions.map(({ topic, partition }) => ({ topic, partition, timestamp }))
-  return (await listOffsets(cluster, queries)).map(({ request, value, error }) => {
-    if (value === null) throw error
-    return { topic: request.topic, partition: request.partition, offset: value.offset }
-  })
+  } else if (wanted !== to) {
+    const where = wanted > to ? 'higher than latest' : 'lower than earliest'
+    context.log(
+      'WARN',
+      `New offset (${wanted}) is ${where} offset for topic partition ${topic}-${partition}. Value will be set to ${to}.`,
+      LOGGER,
+    )
+  }
 }
 
 export async function commitTargets(

@@ -28,10 +28,10 @@ import { printJson } from '../../output/json.ts'
 import { renderTable } from '../../output/table.ts'
 import { parseTopicSelection } from '../../values/key-values.ts'
 import {
+  type MoveTarget,
   type OffsetMove,
   parseOffsetCsv,
-  planOffsets,
-  type ResetTarget,
+  planMoves,
 } from '../../values/offset-plan.ts'
 import { parseStart } from '../../values/read-range.ts'
 
@@ -90,7 +90,7 @@ export const resetOffsetsCommand = defineCommand({
         )
       }
       partitions.sort(comparePartitions)
-      const plan = await planOffsets(cluster, partitions, { target, committed })
+      const plan = await planMoves(cluster, partitions, { target, committed })
       if (args.execute) await execute(cluster, { groupId: args.group, isShare }, plan)
       if (args.json) printJson(io, plan)
       else {
@@ -117,7 +117,7 @@ function targetOf(args: {
   to?: string | undefined
   shift?: number | undefined
   file?: string | undefined
-}): ResetTarget {
+}): MoveTarget {
   if (args.shift !== undefined) {
     if (!Number.isSafeInteger(args.shift)) throw new UsageError('--shift takes a whole number')
     return { kind: 'shift', by: args.shift }
@@ -128,7 +128,7 @@ function targetOf(args: {
   if (args.to === undefined) {
     throw new UsageError('say where to: --to earliest, --to latest, --shift -10 or --file PLAN')
   }
-  return args.to === 'current' ? { kind: 'current' } : { kind: 'start', start: parseStart(args.to) }
+  return args.to === 'current' ? { kind: 'current' } : parseStart(args.to)
 }
 
 /** Where a share group goes on, in the form of committed offsets. */
