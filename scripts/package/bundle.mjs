@@ -13,7 +13,16 @@ export const DEPENDENCIES = ['@bokuweb/zstd-wasm', '@node-rs/crc32', 'lz4-napi']
  * Libraries that are loaded when they are first needed, by createRequire, which a bundler does not
  * follow. Each becomes one file of its own beside the bundle: quicker to load than its many files.
  */
-const LAZY = { pino: 'core', re2js: 'groups', snappyjs: 'protocol', 'node-forge': 'security' }
+const LAZY = {
+  pino: 'core',
+  re2js: 'groups',
+  snappyjs: 'protocol',
+  'node-forge': 'security',
+  'protobufjs/light.js': 'schemas',
+  'protobufjs/google/protobuf/descriptor.json': 'schemas',
+}
+
+const lazyFile = name => `${name.replaceAll(/[/.]/g, '-')}.cjs`
 
 const compiled = path => join(ROOT, 'packages', ...path.split('/'))
 
@@ -55,14 +64,14 @@ function lazyLibraries(seen) {
     transform(code, id) {
       if (!id.startsWith(join(ROOT, 'packages'))) return code
       return code.replace(
-        /createRequire\(import\.meta\.url\)(?:(\.resolve)?\(['"]([\w@/-]+)['"])?/g,
+        /createRequire\(import\.meta\.url\)(?:(\.resolve)?\(['"]([\w@/.-]+)['"])?/g,
         (call, resolve, name) => {
           if (DEPENDENCIES.includes(name)) return call
           if (resolve !== undefined || !(name in LAZY)) {
             throw new Error(`${id} loads ${name ?? 'what only it knows'}, which is not published`)
           }
           seen.add(name)
-          return `createRequire(import.meta.url)('./${name}.cjs'`
+          return `createRequire(import.meta.url)('./${lazyFile(name)}'`
         },
       )
     },
@@ -73,7 +82,11 @@ async function writeLazy(name, folder) {
   const user = createRequire(join(ROOT, 'packages', LAZY[name], 'package.json'))
   return await write(
     { input: user.resolve(name), platform: 'node', external: [/^node:/] },
-    { file: join(folder, `${name}.cjs`), format: 'cjs' },
+    {
+      file: join(folder, lazyFile(name)),
+      format: 'cjs',
+      exports: name.endsWith('.json') ? 'named' : 'auto',
+    },
   )
 }
 

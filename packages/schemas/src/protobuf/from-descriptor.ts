@@ -2,13 +2,12 @@
 // that a descriptor keeps as extensions are not known here and left out.
 
 import { SchemaError } from '../errors.ts'
+import { decodeDescriptor } from './descriptor-codec.ts'
 import {
   EDITIONS,
   type EnumDescriptor,
   FIELD_TYPES,
-  FILE,
   type FieldDescriptor,
-  type FileDescriptor,
   GROUP_TYPE,
   isChoice,
   LABELS,
@@ -29,13 +28,12 @@ import type {
   ProtoRange,
   ProtoReserved,
 } from './proto-types.ts'
-import { readWire } from './wire.ts'
 
 const MAX_RANGE_END = 536_870_912
 
 /** Throws SchemaError. */
 export function protoOfDescriptor(bytes: Buffer): ProtoFile {
-  const file = readWire(bytes, FILE) as FileDescriptor
+  const file = decodeDescriptor(bytes)
   if (file.messageType === undefined && file.enumType === undefined && file.name === undefined) {
     throw new SchemaError('this is neither a .proto file nor a file descriptor')
   }

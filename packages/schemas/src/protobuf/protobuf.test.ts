@@ -84,6 +84,15 @@ message A {
   }
 })
 
+t.test('a descriptor that is cut off or nested too deep is refused', async t => {
+  const serialized = (text: string) => parse(text).descriptor() ?? Buffer.alloc(0)
+  const nested = (levels: number) =>
+    serialized(`${'message A { '.repeat(levels)} optional int32 a = 1; ${'}'.repeat(levels)}`)
+  t.ok(parse(nested(99).toString('base64')))
+  t.throws(() => parse(nested(100).toString('base64')), /descriptor is nested too deep/)
+  t.throws(() => parse(serialized(SHOP).toString('base64', 0, 100)), /ends within a field/)
+})
+
 t.test('what protoc would refuse is refused, with the place', async t => {
   const cases: [string, RegExp][] = [
     ['message A { int32 a = 0; }', /field a has the number 0/],

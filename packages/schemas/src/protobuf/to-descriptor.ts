@@ -1,10 +1,10 @@
 // A .proto file as a serialized FileDescriptorProto, which some clients ask for instead of text.
 
+import { encodeDescriptor } from './descriptor-codec.ts'
 import {
   EDITIONS,
   type EnumDescriptor,
   FIELD_TYPES,
-  FILE,
   type FieldDescriptor,
   type FileDescriptor,
   GROUP_TYPE,
@@ -26,7 +26,6 @@ import {
   type ProtoType,
   SCALARS,
 } from './proto-types.ts'
-import { type WireMessage, writeWire } from './wire.ts'
 
 /** Options of fields that a descriptor has as members. */
 const OWN_MEMBERS: ReadonlySet<string> = new Set(['default', 'json_name'])
@@ -75,7 +74,7 @@ export function descriptorOf(file: ProtoFile, names: ProtoNames, fileName: strin
       ? { syntax: file.syntax === 'proto3' ? file.syntax : undefined }
       : { syntax: 'editions', edition: editionNumber(file.edition) }),
   }
-  return writeWire(descriptor as WireMessage, FILE)
+  return encodeDescriptor(descriptor)
 }
 
 function editionNumber(edition: string): number | undefined {
@@ -201,7 +200,7 @@ function reservedOf(reserved: readonly ProtoReserved[], exclusiveBy: number) {
   }
 }
 
-/** Undefined if there are none. Those that a table does not know are left out when they are written. */
+/** Undefined if there are none. The encoder leaves out unknown options. */
 function optionsOf(options: readonly ProtoOption[]): OptionsDescriptor | undefined {
   if (options.length === 0) return undefined
   return Object.fromEntries(
