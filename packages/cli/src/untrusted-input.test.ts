@@ -27,7 +27,7 @@ t.test('a terminal shows control characters, and a pipe gets the bytes', async t
     await output.write(value.subarray(0, 15))
     await output.write(value.subarray(15))
   }
-  t.equal(String(terminal.written()), '\\x1b]0;T\\x07\\x1b[31m\\x9b\\x0dä\tb\r\n')
+  t.equal(String(terminal.written()), '\\x1b]0;T\\x07\\x1b[31m\\u009b\\x0dä\tb\r\n')
   t.same(pipe.written(), value)
 })
 

@@ -22,8 +22,12 @@ export class TerminalText {
     const text = typeof data === 'string' ? data : this.#decoder.write(data)
     return text.replaceAll(
       this.#pattern,
-      (found, own: string | undefined) =>
-        own ?? `\\x${found.charCodeAt(0).toString(16).padStart(2, '0')}`,
+      (found, own: string | undefined) => own ?? escaped(found.charCodeAt(0)),
     )
   }
+}
+
+/** JSON leaves the characters from DEL on as they are, so these get an escape that is valid in JSON. */
+function escaped(code: number): string {
+  return `${code < 0x7f ? '\\x' : '\\u00'}${code.toString(16).padStart(2, '0')}`
 }
