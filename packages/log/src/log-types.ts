@@ -225,6 +225,8 @@ export interface LogListener {
    * markers from there on are kept, since another replica may still have the records that they end.
    */
   compactedByAllOffset?(): number
+  /** Retention is about to delete everything below `endOffset`. Returns where the log is to start instead, at most there. */
+  retainedFrom?(endOffset: number): number | Promise<number>
 }
 
 /** Damage that a read or a recovery found and that was not repaired yet. Offsets are half-open. */

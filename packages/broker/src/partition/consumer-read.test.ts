@@ -89,3 +89,23 @@ t.test('empty batches in other topics are skipped, and at the end they wait', as
   await plane.sim.run({ forMs: 100 })
   t.same(await fetch(plane, 101), { offsets: [], next: 103, highWatermark: 103, hasWaited: true })
 })
+
+t.test('retention does not put a consumer that has read everything out of range', async t => {
+  const plane = await DataPlane.open()
+  const limits = { isLogAppendTime: true, segmentBytes: 200, retentionMs: 1000 }
+  plane.createTopic('a', 1, { dedup, log: limits })
+  for (const key of 'abcdddddddd') await plane.produce('a', batch(key))
+  const expire = async () => {
+    await plane.sim.run({ forMs: 2000 })
+    const { log } = plane.partition('a')
+    await plane.sim.complete(log.applyRetention(plane.env.clock.nowMs()))
+    return log
+  }
+  t.equal((await expire()).logStartOffset, 4, 'the records are gone')
+  await plane.restart()
+  t.equal((await expire()).logStartOffset, 4)
+  t.equal(await latest(plane), 4)
+  await plane.produce('a', batch('new'))
+  t.match(await fetch(plane, 4), { offsets: [11] })
+  t.match(await expire(), { logStartOffset: 12, sizeInBytes: 0 })
+})

@@ -490,6 +490,11 @@ export class Partition implements LogListener {
     return offset
   }
 
+  /** A consumer that has read everything stands after the last record, and must not fall out of range. */
+  retainedFrom(endOffset: number): number | Promise<number> {
+    return this.recordsEnd?.below(endOffset) ?? endOffset
+  }
+
   onDamage(): void {
     this.#followerListener?.onFollowerDamaged()
   }

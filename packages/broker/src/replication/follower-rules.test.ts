@@ -100,7 +100,13 @@ t.test('after a failover followers fetch from the new leader immediately', async
 t.test('a request names only the partitions that changed', t => {
   const followed = (index: number) => {
     const log = { logEndOffset: 0, logStartOffset: 0, damagedRanges: () => [] }
-    const partition = { topicId: TOPIC_ID, partitionIndex: index, leaderEpoch: 1, log }
+    const partition = {
+      topicId: TOPIC_ID,
+      partitionIndex: index,
+      leaderEpoch: 1,
+      log,
+      config: { log: DEFAULT_LOG_CONFIG },
+    }
     return new FollowedPartition(partition as unknown as FollowedPartition['partition'])
   }
   const all = Array.from({ length: 1_000 }, (_, index) => followed(index))

@@ -11,15 +11,30 @@ import { loadActiveIndexesSync } from './index-files.ts'
 import { roll } from './log-append.ts'
 import { removeBehindStart } from './log-delete.ts'
 import type { LogState } from './log-state.ts'
+import { advanceLogStartOffset } from './log-truncate.ts'
 
 /** Returns the number of deleted segments. */
 export async function applyRetention(state: LogState, nowMs: number): Promise<number> {
   if (state.segments.some(lacksTime)) await learnChangeTimes(state)
-  if (countExpired(state, nowMs) === 0) return 0
+  const endOffset = state.segments[countExpired(state, nowMs) - 1]?.endOffset
+  if (endOffset === undefined) return 0
+  const asked = state.listener?.retainedFrom?.(endOffset) ?? endOffset
+  const startOffset = asked instanceof Promise ? await asked : asked
+  const countBefore = state.segments.length
+  // The segment that has the new start stays until later records expire, too.
+  if (startOffset < endOffset && startOffset <= state.highWatermark) {
+    await advanceLogStartOffset(state, startOffset)
+  }
+  const countBelowStart = Math.max(0, countBefore - state.segments.length)
+  return countBelowStart + (await removeExpired(state, nowMs, Math.min(startOffset, endOffset)))
+}
+
+async function removeExpired(state: LogState, nowMs: number, endOffset: number): Promise<number> {
   return await state.runExclusive(async () => {
     // On a full disk retention frees the space.
     if (state.isGone || (state.refusal !== null && state.refusal !== 'disk full')) return 0
-    const count = countExpired(state, nowMs)
+    let count = countExpired(state, nowMs)
+    while (count > 0 && (state.segments[count - 1] as Segment).endOffset > endOffset) count--
     if (count === 0) return 0
     if (count === state.segments.length) {
       if (state.activeSegment.offsetIndex === null) loadActiveIndexesSync(state)

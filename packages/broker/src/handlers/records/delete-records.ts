@@ -72,11 +72,14 @@ async function deleteRecords(
   // A log with no policy at all keeps everything until somebody deletes it.
   const isOnlyCompacted = log.config.cleanupCompact && !log.config.cleanupDelete
   if (isOnlyCompacted) return refused(partitionIndex, 'POLICY_VIOLATION')
-  const offset = asked.offset === HIGH_WATERMARK ? partition.highWatermark : asked.offset
+  let offset = asked.offset === HIGH_WATERMARK ? partition.highWatermark : asked.offset
   if (offset < 0 || offset > partition.highWatermark) {
     return refused(partitionIndex, 'OFFSET_OUT_OF_RANGE')
   }
   try {
+    const kept = asked.offset === HIGH_WATERMARK ? partition.retainedFrom(offset) : offset
+    if (kept instanceof Promise) offset = Math.min(await kept, partition.highWatermark)
+    else offset = kept
     if (offset > log.logStartOffset) {
       await log.advanceLogStartOffset(offset)
       partition.onLogStartOffset()

@@ -157,7 +157,9 @@ function groupFinding(group: SlowGroup, nowMs: number): Finding | null {
   const fix =
     members === 0 ? 'Start a member, or delete the group.' : 'Add members, or keep records longer.'
   if (lostRecords > 0) {
-    const text = `Group ${name} has lost ${lostRecords} records of ${what}: they were deleted before it read them.`
+    // The loss may be in only some of several topics.
+    const where = topics.length === 1 ? ` of ${what}` : ''
+    const text = `Group ${name} has lost ${lostRecords} records${where}: they were deleted before it read them.`
     return { level: 'bad', text, sinceMs: null, fix, to }
   }
   const catchesUp = caughtUpMs !== null && (lossMs === null || caughtUpMs < lossMs)

@@ -70,15 +70,15 @@ export async function describeTopic(call: ApiCall): Promise<HttpResponse> {
   })
 }
 
-function detailsHere({ services, state }: ApiCall, topic: TopicImage): TopicDetails {
+async function detailsHere({ services, state }: ApiCall, topic: TopicImage): Promise<TopicDetails> {
   const partitions: Record<number, PartitionPart> = {}
   for (const { partitionIndex } of topic.partitions) {
     const partition = services.replicaManager.getPartition(topic.name, partitionIndex)
     if (partition?.isLeader !== true) continue
-    const { log, highWatermark } = partition
+    const { log } = partition
     partitions[partitionIndex] = {
       start: String(log.logStartOffset),
-      end: String(highWatermark),
+      end: String(await partition.consumerEndOffset()),
       bytes: log.sizeInBytes,
       oldestMs: log.firstTimestamp,
     }
