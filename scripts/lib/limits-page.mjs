@@ -30,6 +30,7 @@ const SETTINGS_BY_AREA = {
     'log.message.timestamp.before.max.ms',
     'log.message.timestamp.after.max.ms',
     'log.cleaner.dedupe.buffer.size',
+    'weir.dedup.memory.bytes',
     'weir.tail.memory.bytes',
   ],
   Groups: [
