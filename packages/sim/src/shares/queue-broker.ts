@@ -119,7 +119,7 @@ export class QueueBroker {
       ...common,
       env,
       authorizer: EVERYBODY_MAY,
-      quotas: { responseLimitOf: () => Number.POSITIVE_INFINITY, use: () => 0 },
+      quotas: { responseLimitOf: () => Number.POSITIVE_INFINITY, use: () => 0, pauseMs: () => 0 },
       responseMemory: this.responseMemory,
       shares: { delivery: this.delivery },
       allBrokers: () => [],

@@ -159,11 +159,15 @@ t.test('the records of a share fetch count for consumer_byte_rate', async t => {
   await node.sim.run({ forMs: 1000 })
   const producer = await node.connect('other')
   await node.complete(producer.request(produceApi, 9, produceOf('x'.repeat(30_000))))
-  const { throttleTimeMs } = await node.complete(asked)
+  t.equal((await node.complete(asked)).throttleTimeMs, 500, 'acknowledgements are not held up')
+  await node.complete(producer.request(produceApi, 9, produceOf('more')))
+  const ask = (shareSessionEpoch: number) =>
+    node.complete(client.request(shareFetchApi, 2, { ...fetch, maxWaitMs: 0, shareSessionEpoch }))
+  const { throttleTimeMs, responses } = await ask(1)
+  t.same(responses, [], 'a member over its quota receives no records')
   t.ok(throttleTimeMs > 10_000, `told to pause for ${throttleTimeMs} ms`)
   const startMs = node.sim.nowMs
-  const next = { ...fetch, maxWaitMs: 0, shareSessionEpoch: 1 }
-  await node.complete(client.request(shareFetchApi, 2, next))
+  await ask(2)
   t.ok(node.sim.nowMs - startMs >= throttleTimeMs - 1, 'the next request waits that long')
 })
 

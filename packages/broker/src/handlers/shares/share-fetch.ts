@@ -88,6 +88,9 @@ async function refuse(
   return failed(error)
 }
 
+/** A longer pause would hold up the acknowledgements until the locks are lost, at each delivery again. */
+const MAX_PAUSE_WITH_RECORDS_MS = 500
+
 interface ShareFetchPlan {
   readonly request: ShareFetchRequest
   readonly session: ShareSession
@@ -105,14 +108,18 @@ async function serve(
     ? acknowledgeAll(services, context, session, topics)
     : Promise.resolve([])
   const asksForRecords = !isFinal && request.maxRecords > 0 && request.maxBytes > 0
-  const read = asksForRecords ? new ShareRead(services, context, session, request) : null
+  // A member that is still over its quota receives no records, and pauses for the remaining time.
+  const pauseMs = asksForRecords ? services.quotas.pauseMs(context, 'consumer_byte_rate') : 0
+  const read =
+    asksForRecords && pauseMs === 0 ? new ShareRead(services, context, session, request) : null
   const fetched = read === null ? NOTHING_FETCHED : await read.run()
   const acknowledged = await acknowledging
   if (isFinal) delivery.sessions.end(session)
   const isFirst = request.shareSessionEpoch === FIRST_EPOCH
   const told = isFirst ? [...untold(topics, fetched), ...fetched] : fetched
   const result = { groupId: session.groupId, acknowledged, fetched: told }
-  context.throttle(services.quotas.use(context, 'consumer_byte_rate', bytesOf(fetched)))
+  const dueMs = services.quotas.use(context, 'consumer_byte_rate', bytesOf(fetched))
+  context.throttle(pauseMs > 0 ? dueMs : Math.min(dueMs, MAX_PAUSE_WITH_RECORDS_MS))
   context.respond(buildShareFetchResponse(services, context, result), () => read?.release())
 }
 
