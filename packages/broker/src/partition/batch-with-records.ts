@@ -19,7 +19,11 @@ import {
   writeBatchHeader,
 } from '@weir/protocol'
 
+/** Marks a batch from which duplicates were dropped. Kafka does not use this bit of the attributes. */
+export const DUPLICATES_BIT = 0x4000
+
 export interface BatchOptions {
+  readonly hadDuplicates?: boolean
   /** The number of records, if it is not one for each piece. */
   readonly count?: number
   /** A larger batch is compressed with the codec of the original. */
@@ -31,9 +35,13 @@ export function batchWithRecords(
   b: Buffer,
   at: number,
   records: readonly Buffer[],
-  { count = records.length, maxPlainBytes = Number.POSITIVE_INFINITY }: BatchOptions = {},
+  {
+    hadDuplicates = false,
+    count = records.length,
+    maxPlainBytes = Number.POSITIVE_INFINITY,
+  }: BatchOptions = {},
 ): Buffer {
-  let attributes = batchAttributes(b, at)
+  let attributes = batchAttributes(b, at) | (hadDuplicates ? DUPLICATES_BIT : 0)
   let batch = Buffer.concat([Buffer.alloc(RECORD_BATCH_HEADER_BYTES), ...records])
   if (batch.length > maxPlainBytes) {
     const codec = codecOf(attributes) ?? 'none'

@@ -109,3 +109,13 @@ t.test('retention does not put a consumer that has read everything out of range'
   t.match(await fetch(plane, 4), { offsets: [11] })
   t.match(await expire(), { logStartOffset: 12, sizeInBytes: 0 })
 })
+
+t.test('the end of a log that an older release wrote does not go back', async t => {
+  const plane = await DataPlane.open()
+  plane.createTopic('a', 1, { dedup, log: { isLogAppendTime: true } })
+  await plane.produce('a', batch('k'))
+  plane.partition('a').appendAsLeader(batchWithRecords(batch('k'), 0, []), 'client', 0)
+  await plane.produce('a', batch('k'))
+  t.equal(await latest(plane), 2)
+  t.same(await fetch(plane, 1), { offsets: [], next: 2, highWatermark: 2, hasWaited: true })
+})

@@ -140,8 +140,26 @@ function cutAt(read: ReadResult, endOffset: number): Partial<ReadResult> {
   return { chunks, endOffset, bytes: chunks.reduce((sum, chunk) => sum + chunk.length, 0) }
 }
 
-function changed(read: ReadResult, change: Partial<ConsumerRead>): ConsumerRead {
-  const { kind, chunks, startOffset, endOffset, bytes, abortedTransactions } = read
+function changed(read: ConsumerRead, change: Partial<ConsumerRead>): ConsumerRead {
+  const {
+    kind,
+    chunks,
+    startOffset,
+    endOffset,
+    bytes,
+    abortedTransactions,
+    hasNoRecords = false,
+  } = read
   const release = (): void => read.release()
-  return { kind, chunks, startOffset, endOffset, bytes, abortedTransactions, release, ...change }
+  return {
+    kind,
+    chunks,
+    startOffset,
+    endOffset,
+    bytes,
+    abortedTransactions,
+    hasNoRecords,
+    release,
+    ...change,
+  }
 }

@@ -130,6 +130,7 @@ export class DedupWindow implements PartitionListener {
     const kept = this.#see(batch, 0, { seenMs: nowMs, oldMs })
     if (kept.count === batchRecordCount(batch, 0)) return batch
     return batchWithRecords(batch, 0, kept.pieces(), {
+      hadDuplicates: true,
       count: kept.count,
       maxPlainBytes: this.#partition.config.maxMessageBytes,
     })

@@ -2,9 +2,13 @@
 // log may end with offsets that have no record. A client that commits the offset after its last record
 // would never reach that end, and its lag would never be 0. Consumers therefore see a log that ends
 // with its last record or transaction marker.
+//
+// Only batches with DUPLICATES_BIT end early. Older releases did not set it, and the end offset that
+// they reported for a log must not go back with an upgrade.
 
 import type { ReadResult } from '@weir/log'
 import {
+  batchAttributes,
   batchBaseOffset,
   batchLastOffset,
   batchLastOffsetDelta,
@@ -15,6 +19,7 @@ import {
   RecordsError,
   RecordWalker,
 } from '@weir/protocol'
+import { DUPLICATES_BIT } from './batch-with-records.ts'
 import type { Partition } from './partition.ts'
 
 const READ_BYTES = 1024 * 1024
@@ -83,10 +88,18 @@ export class RecordsEnd {
 function endOfRecords({ chunks }: ReadResult): number {
   for (const chunk of chunks.toReversed()) {
     let last = -1
-    for (const at of batchPositions(chunk)) if (batchRecordCount(chunk, at) > 0) last = at
-    if (last >= 0) return endOfBatchRecords(chunk, last)
+    for (const at of batchPositions(chunk)) {
+      if (batchRecordCount(chunk, at) > 0 || !hadDuplicates(chunk, at)) last = at
+    }
+    if (last < 0) continue
+    if (hadDuplicates(chunk, last)) return endOfBatchRecords(chunk, last)
+    return batchLastOffset(chunk, last) + 1
   }
   return -1
+}
+
+function hadDuplicates(b: Buffer, at: number): boolean {
+  return (batchAttributes(b, at) & DUPLICATES_BIT) !== 0
 }
 
 /** The offset after the last record of a batch; -1 if it has none. */
