@@ -13,6 +13,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { ClusterControl } from './cluster-control.mjs'
+import { PROGRAM } from './node-process.mjs'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 const KIT = resolve(process.env.CONFORMANCE_KIT ?? join(ROOT, '../shared/conformance'))
@@ -34,6 +35,10 @@ const LISTENERS = {
 /** Its settings are in a file, where `ps` does not show the passwords. */
 class SecuredNode extends ClusterControl {
   arguments() {
+    return [PROGRAM, 'start', ...this.flags()]
+  }
+
+  flags() {
     return ['--config', join(this.directory, 'server.properties')]
   }
 }
