@@ -1,5 +1,5 @@
 // The measured figures in the documentation, from the published results in benchmarks/results: a table
-// in docs/performance.md and its headline in the README. `npm run bench -- --publish NAME` writes a
+// in docs/reference/performance.md and its headline in the README. `npm run bench -- --publish NAME` writes a
 // result and both pages; `generate-docs.mjs` checks that they agree.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -135,8 +135,8 @@ function replaceMeasured(page, lines) {
 /** The pages that repeat measured figures, by path, as they have to be. */
 export function pagesWithFigures() {
   return {
-    [join('docs', 'performance.md')]: replaceMeasured(
-      join('docs', 'performance.md'),
+    [join('docs', 'reference', 'performance.md')]: replaceMeasured(
+      join('docs', 'reference', 'performance.md'),
       Object.keys(RUNS).flatMap(runSection),
     ),
     'README.md': replaceMeasured('README.md', headline()),

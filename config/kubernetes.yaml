@@ -1,5 +1,5 @@
 # Three nodes in Kubernetes, with the image of config/Dockerfile: kubectl apply -f kubernetes.yaml
-# Clients in the same namespace connect to weir:9092. Everybody there may do everything: docs/security.md.
+# Clients in the same namespace connect to weir:9092. Everybody there may do everything: docs/reference/security.md.
 apiVersion: v1
 kind: Service
 metadata:

@@ -30,7 +30,7 @@ const HELP = `npm run bench -- [OPTIONS]
   --json FILE                  benchmarks/results/last.json unless given; a page with plots
                                beside it, .html
   --publish NAME               also make this the published result one-node, three-nodes or groups, and
-                               renew its figures in docs/performance.md and the README
+                               renew its figures in docs/reference/performance.md and the README
   --no-build                   take what is built`
 
 const START = 'start'

@@ -1,4 +1,4 @@
-// Who may import whom (docs/architecture.md): each package lists only the packages that its row
+// Who may import whom (docs/internals/architecture.md): each package lists only the packages that its row
 // allows, imports only what it lists, and its TypeScript references say the same. What code inside a
 // package may touch (clock, disk, network ...) is checked by Biome: see the overrides in biome.json.
 // Inside a package that has a row in FOLDERS, imports point down that row only.

@@ -80,7 +80,7 @@ const isText = path =>
   /\.(?:md|ts|mjs|json|yml)$|^\.ci\/run$/.test(path) && !/testdata|dist/.test(path)
 for (const file of files.filter(isText)) {
   const text = readFileSync(join(ROOT, file), 'utf8')
-  const missing = [...text.matchAll(/\bdocs\/[\w-]+\.md\b/g)]
+  const missing = [...text.matchAll(/\bdocs\/[\w/-]+\.md\b/g)]
     .map(([page]) => page)
     .filter(page => !files.includes(page))
   if (file.endsWith('.md')) {

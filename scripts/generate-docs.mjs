@@ -1,7 +1,7 @@
-// Makes docs/config.md from the tables of settings, docs/metrics.md from the table of metrics,
-// docs/limits.md from the tagged constants (limits-page.mjs), and
-// docs/apis.md from the table of APIs and the comments at the top of their handlers; renews the measured
-// figures in docs/performance.md and the README. With --check it only says whether the files are up to date,
+// Makes docs/reference/config.md from the tables of settings, docs/reference/metrics.md from the table of metrics,
+// docs/reference/limits.md from the tagged constants (limits-page.mjs), and
+// docs/reference/apis.md from the table of APIs and the comments at the top of their handlers; renews the measured
+// figures in docs/reference/performance.md and the README. With --check it only says whether the files are up to date,
 // whether every setting that the tables call supported is read somewhere, and whether the handlers
 // name the versions that the table has (exit code 1 if not).
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -222,10 +222,10 @@ function metricsPage() {
 }
 
 const pages = {
-  'docs/config.md': configPage,
-  'docs/apis.md': apisPage(),
-  'docs/metrics.md': metricsPage(),
-  'docs/limits.md': await limitsPage(
+  'docs/reference/config.md': configPage,
+  'docs/reference/apis.md': apisPage(),
+  'docs/reference/metrics.md': metricsPage(),
+  'docs/reference/limits.md': await limitsPage(
     [...Object.values(BROKER_AREAS).flat(), ...allTopicRows(), ...allGroupRows()],
     problems,
   ),

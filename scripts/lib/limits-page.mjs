@@ -1,4 +1,4 @@
-// Makes docs/limits.md from the settings that are limits and from the constants that are tagged in the source:
+// Makes docs/reference/limits.md from the settings that are limits and from the constants that are tagged in the source:
 //
 //   /** @limit AREA | What is limited | UNIT | What happens past the limit. */
 //   export const MAX_X = 16 * 1024

@@ -106,7 +106,7 @@ function backlog(records: number, partitions: number, keys: number) {
   return { partitions, keys, recordCount: 100, loadedBytes: (records / partitions) * recordBytes }
 }
 
-/** Settings of queues (docs/queues.md). */
+/** Settings of queues (docs/reference/queues.md). */
 const QUEUES: readonly Scenario[] = [
   ...[1, 32].map(members => ({
     ...PRODUCE,

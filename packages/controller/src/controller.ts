@@ -2,7 +2,7 @@
 // decision, and the response to send once they are committed. Nothing changes before `replay`.
 //
 // The shell runs one decision at a time: decide, append, replay. If an append fails, it drops this
-// object and builds a new one from snapshot and log (see docs/architecture.md). It calls `activate`
+// object and builds a new one from snapshot and log (see docs/internals/architecture.md). It calls `activate`
 // once the node leads, and `expire` at `nextDeadlineMs`. Times are monotonic milliseconds.
 
 import type { MemoryBudget } from '@weir/core'

@@ -116,7 +116,8 @@ export class FaultPlan {
   #add(api: string, action: FaultAction, filter: FaultFilter, needsTransaction = false): Fault {
     if (!FaultPlan.apis.includes(api)) {
       const near = nearestName(String(api), FaultPlan.apis)
-      const advice = near === null ? 'the names are in docs/apis.md' : `did you mean '${near}'?`
+      const advice =
+        near === null ? 'the names are in docs/reference/apis.md' : `did you mean '${near}'?`
       throw new Error(`there is no API '${api}': ${advice}`)
     }
     checkFilter(filter)

@@ -1,4 +1,4 @@
-// Every metric that a node exports. /metrics, docs/metrics.md and the check of the dashboards use
+// Every metric that a node exports. /metrics, docs/reference/metrics.md and the check of the dashboards use
 // this table.
 //
 // Names follow Prometheus: snake_case, base units (seconds, bytes), counters end in _total. The

@@ -1,5 +1,5 @@
 // The ranges of a segment file that were verified recently, so that several readers of the same
-// batches need not compute their checksums again (docs/decisions/0004).
+// batches need not compute their checksums again (docs/internals/decisions/0004).
 //
 // Invariants: a range counts only while the file has the stamp that it had for at least SETTLED_MS
 // before the verifying read began, since then nobody has written to it. All ranges are dropped

@@ -1,4 +1,4 @@
-// Whole small files that must be there in full or not at all (docs/invariants.md D7): temporary file,
+// Whole small files that must be there in full or not at all (docs/internals/invariants.md D7): temporary file,
 // fsync, rename, fsync of the directory.
 
 import type { Disk } from '@weir/core'

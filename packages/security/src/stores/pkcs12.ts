@@ -1,5 +1,5 @@
 // Reads PKCS12, the format that keytool writes today. Node reads only files that contain a key, and
-// none of the older encryptions; node-forge reads all of them (docs/decisions).
+// none of the older encryptions; node-forge reads all of them (docs/internals/decisions).
 
 import { createRequire } from 'node:module'
 import type Forge from 'node-forge'

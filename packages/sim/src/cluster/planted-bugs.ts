@@ -1,5 +1,5 @@
-// Rules of docs/invariants.md, broken on purpose one at a time, to check that the cluster
-// simulation notices (docs/simulation.md).
+// Rules of docs/internals/invariants.md, broken on purpose one at a time, to check that the cluster
+// simulation notices (docs/internals/simulation.md).
 
 import { CONTROLLER_BUGS } from './planted-controller-bugs.ts'
 import { REPLICATION_BUGS } from './planted-replication-bugs.ts'

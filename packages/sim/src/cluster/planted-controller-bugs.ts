@@ -1,4 +1,4 @@
-// Rules of the controller, broken on purpose (docs/simulation.md). The production code has no
+// Rules of the controller, broken on purpose (docs/internals/simulation.md). The production code has no
 // switches for them.
 
 import { BrokerControl, EffectiveSettings, ReassignmentControl } from '@weir/controller/internals'

@@ -1,4 +1,4 @@
-// Rules of replication, broken on purpose (docs/simulation.md). The production code has no switches
+// Rules of replication, broken on purpose (docs/internals/simulation.md). The production code has no switches
 // for them.
 
 import {

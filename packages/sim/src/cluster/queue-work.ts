@@ -1,4 +1,4 @@
-// Users of queues (docs/queues.md) in the simulated cluster: a share group in order by key, records that come later,
+// Users of queues (docs/reference/queues.md) in the simulated cluster: a share group in order by key, records that come later,
 // and records that are sent twice. What has to hold: no record of a key before an earlier one is settled, each
 // scheduled record once and not early, each id once.
 

@@ -1,4 +1,4 @@
-// Checks which records come next (docs/queues.md): the records of a key in their order, tenants in turn, high
+// Checks which records come next (docs/reference/queues.md): the records of a key in their order, tenants in turn, high
 // priorities first, no more held than allowed, nothing of a paused tenant.
 
 import type { SharePartition } from '@weir/broker/internals'

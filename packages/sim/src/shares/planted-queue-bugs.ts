@@ -1,4 +1,4 @@
-// Rules of share groups and queues, broken on purpose (docs/queues.md). The production code has no switches.
+// Rules of share groups and queues, broken on purpose (docs/reference/queues.md). The production code has no switches.
 
 import {
   DeadLetterSender,

@@ -1,4 +1,4 @@
-// Rules of transactions, broken on purpose (docs/transactions.md). The production code has no switches.
+// Rules of transactions, broken on purpose (docs/internals/transactions.md). The production code has no switches.
 
 import { ProducerIdControl } from '@weir/controller/internals'
 import { GroupShard } from '@weir/groups'

@@ -1,4 +1,4 @@
-// Runs the examples of docs/broker-in-tests.md as programs. vitest and jest are not installed here;
+// Runs the examples of docs/guides/testing.md as programs. vitest and jest are not installed here;
 // node:test replaces what the examples import from them.
 import { spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import { WEIR_FOLDER } from '../testing/programs.ts'
 
-const PAGE = new URL('../../../../docs/broker-in-tests.md', import.meta.url)
+const PAGE = new URL('../../../../docs/guides/testing.md', import.meta.url)
 /** A directory inside the package, so that the examples can import weir and the clients. */
 const PARENT = join(WEIR_FOLDER, 'dist')
 /** Ends an example that hangs. A busy machine needs minutes. */
@@ -77,7 +77,7 @@ function run({ name, code }: Example): Promise<Outcome> {
 
 const running = examples().map(example => ({ name: example.name, outcome: run(example) }))
 for (const { name, outcome } of running) {
-  t.test(`the example ${name} of docs/broker-in-tests.md passes, and ends by itself`, async t => {
+  t.test(`the example ${name} of docs/guides/testing.md passes, and ends by itself`, async t => {
     const { status, output } = await outcome
     t.equal(status, 0, output)
     t.match(output, /([#\u2139] pass [1-9]|pass: [1-9])/)
