@@ -19,7 +19,7 @@ const values = readOptions({
 if (!values['no-build']) await prepare()
 
 const built = name => import(new URL(`../packages/${name}`, import.meta.url).href)
-const { Admin, committedOffsets, GroupLoad, Rpc } = await built('bench/dist/index.js')
+const { Admin, committedOffsets, GroupLoad, connect } = await built('bench/dist/index.js')
 const { createNodeEnv } = await built('core/dist/node/index.js')
 const { findCoordinatorApi } = await built('protocol/dist/index.js')
 
@@ -68,11 +68,11 @@ const seeds = () => [...nodes.values()].map(({ port }) => ({ host: '127.0.0.1', 
 async function withNode(use, isWanted = () => true) {
   for (const { port, child, id } of nodes.values()) {
     if (child.exitCode !== null || child.signalCode !== null || !isWanted(id)) continue
-    const rpc = await Rpc.connect(env, { host: '127.0.0.1', port })
+    const connection = await connect(env, { host: '127.0.0.1', port })
     try {
-      return await use(rpc)
+      return await use(connection)
     } finally {
-      rpc.close()
+      connection.close()
     }
   }
   throw new Error('no node is up')
@@ -81,8 +81,8 @@ async function withNode(use, isWanted = () => true) {
 /** Group id -> node id. Waits until all have a coordinator. */
 async function coordinatorsOf(groupIds) {
   for (;;) {
-    const found = await withNode(rpc =>
-      rpc.call(findCoordinatorApi, { version: 4 }, { keyType: 0, coordinatorKeys: groupIds }),
+    const found = await withNode(connection =>
+      connection.requestAt(findCoordinatorApi, 4, { keyType: 0, coordinatorKeys: groupIds }),
     )
     const failed = found.coordinators.find(each => each.errorCode !== 0)
     if (failed === undefined)
@@ -143,8 +143,10 @@ async function checkOffsets(load, observer, coordinators) {
     // Taken before the fetch: what is acked while it runs may be there or not.
     const acked = [...(observer.acked.get(groupId) ?? [])]
     const { port } = nodes.get(coordinators.get(groupId))
-    const rpc = await Rpc.connect(env, { host: '127.0.0.1', port })
-    const committed = await committedOffsets(rpc, groupId, TOPIC).finally(() => rpc.close())
+    const connection = await connect(env, { host: '127.0.0.1', port })
+    const committed = await committedOffsets(connection, groupId, TOPIC).finally(() =>
+      connection.close(),
+    )
     for (const [partition, offset] of acked) {
       count++
       const found = committed.get(partition) ?? -1

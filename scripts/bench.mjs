@@ -187,6 +187,6 @@ try {
   cleanUp()
   process.exit(0)
 } catch (error) {
-  const isExpected = error instanceof BenchError || error.name === 'NetError'
+  const isExpected = error instanceof BenchError || ['NetError', 'ClientError'].includes(error.name)
   fail(isExpected ? error.message : (error.stack ?? String(error)))
 }

@@ -22,7 +22,7 @@ const values = readOptions({
 })
 if (!values['no-build']) await prepare()
 const built = name => import(new URL(`../../packages/${name}`, import.meta.url).href)
-const { Admin, Rpc } = await built('bench/dist/index.js')
+const { Admin, connect } = await built('bench/dist/index.js')
 const { createNodeEnv } = await built('core/dist/node/index.js')
 const kafka = await built('protocol/dist/index.js')
 const { errorName } = kafka
@@ -483,10 +483,10 @@ function start(name, command, args) {
   })
 }
 
-async function connect(port) {
+async function untilConnected(port) {
   for (let waitedMs = 0; ; waitedMs += 200) {
     try {
-      return await Rpc.connect(env, { host: '127.0.0.1', port })
+      return await connect(env, { host: '127.0.0.1', port })
     } catch (error) {
       if (waitedMs > START_TIMEOUT_MS) throw error
       await env.clock.sleep(200)
@@ -495,8 +495,8 @@ async function connect(port) {
 }
 
 async function setUp(port) {
-  const rpc = await connect(port)
-  const admin = new Admin(env, rpc)
+  const connection = await untilConnected(port)
+  const admin = new Admin(env, connection)
   for (;;) {
     try {
       await admin.createTopic({ name: 't', partitions: 2, replicationFactor: 1, configs: {} })
@@ -506,25 +506,20 @@ async function setUp(port) {
       await env.clock.sleep(500)
     }
   }
-  const metadata = await rpc.call(
-    kafka.metadataApi,
-    { version: 12 },
-    {
-      topics: [{ name: 't', topicId: ZERO_ID }],
-      allowAutoTopicCreation: false,
-      includeTopicAuthorizedOperations: false,
-    },
-  )
+  const metadata = await connection.requestAt(kafka.metadataApi, 12, {
+    topics: [{ name: 't', topicId: ZERO_ID }],
+    allowAutoTopicCreation: false,
+    includeTopicAuthorizedOperations: false,
+  })
   for (;;) {
-    const { coordinators } = await rpc.call(
-      kafka.findCoordinatorApi,
-      { version: 4 },
-      { keyType: 0, coordinatorKeys: ['next'] },
-    )
+    const { coordinators } = await connection.requestAt(kafka.findCoordinatorApi, 4, {
+      keyType: 0,
+      coordinatorKeys: ['next'],
+    })
     if (coordinators[0].errorCode === 0) break
     await env.clock.sleep(200)
   }
-  return { rpc, state: { topicId: metadata.topics[0].topicId } }
+  return { connection, state: { topicId: metadata.topics[0].topicId } }
 }
 
 /**
@@ -557,17 +552,13 @@ function comparable(value, state, name = '') {
   return text
 }
 
-async function ask({ rpc, state }, step) {
+async function ask({ connection, state }, step) {
   const api = kafka[step.api]
   try {
-    const answer = await rpc.call(
-      api,
-      { version: step.version, timeoutMs: 10_000 },
-      step.body(state),
-    )
+    const answer = await connection.requestAt(api, step.version, step.body(state), 10_000)
     if (errorName(answer.errorCode) === 'COORDINATOR_LOAD_IN_PROGRESS') {
       await env.clock.sleep(200)
-      return await ask({ rpc, state }, step)
+      return await ask({ connection, state }, step)
     }
     step.keep?.(state, answer)
     return comparable(answer, state)

@@ -3,7 +3,7 @@
 import type { Env } from '@weir/core'
 import { createAclsApi } from '@weir/protocol'
 import { BenchError } from './bench-error.ts'
-import { parseBootstrap, Rpc } from './rpc.ts'
+import { connect, parseBootstrap } from './connect.ts'
 
 const ACL_COUNT = 1_000
 const TOPIC = 2
@@ -35,15 +35,15 @@ export async function addAcls(env: Env, bootstrap: string): Promise<void> {
     operation: ALL,
   }
   const creations = [...others, own]
-  const rpc = await Rpc.connect(env, parseBootstrap(bootstrap))
+  const connection = await connect(env, parseBootstrap(bootstrap))
   try {
     for (let at = 0; at < creations.length; at += MAX_PER_REQUEST) {
       const request = { creations: creations.slice(at, at + MAX_PER_REQUEST) }
-      const { results } = await rpc.call(createAclsApi, { version: 2 }, request)
+      const { results } = await connection.requestAt(createAclsApi, 2, request)
       const failed = results.find(({ errorCode }) => errorCode !== 0)
       if (failed !== undefined) throw new BenchError(`cannot add ACLs: ${failed.errorMessage}`)
     }
   } finally {
-    rpc.close()
+    connection.close()
   }
 }

@@ -1,9 +1,10 @@
 // The requests around a load: create a topic, find its leaders, delete it.
 
+import type { Address, Connection } from '@weir/client'
 import type { Env } from '@weir/core'
 import { createTopicsApi, deleteTopicsApi, errorName, metadataApi } from '@weir/protocol'
 import { BenchError } from './bench-error.ts'
-import { type Address, parseBootstrap, Rpc } from './rpc.ts'
+import { connect, parseBootstrap } from './connect.ts'
 
 export interface TopicShape {
   readonly name: string
@@ -17,35 +18,31 @@ const LEADER_TIMEOUT_MS = 30_000
 
 export class Admin {
   readonly #env: Env
-  readonly #rpc: Rpc
+  readonly #connection: Connection
 
   static async connect(env: Env, bootstrap: string): Promise<Admin> {
-    return new Admin(env, await Rpc.connect(env, parseBootstrap(bootstrap)))
+    return new Admin(env, await connect(env, parseBootstrap(bootstrap)))
   }
 
-  constructor(env: Env, rpc: Rpc) {
+  constructor(env: Env, connection: Connection) {
     this.#env = env
-    this.#rpc = rpc
+    this.#connection = connection
   }
 
   async createTopic(shape: TopicShape): Promise<void> {
     const configs = Object.entries(shape.configs).map(([name, value]) => ({ name, value }))
-    const { topics } = await this.#rpc.call(
-      createTopicsApi,
-      { version: 4 },
-      {
-        topics: [
-          {
-            name: shape.name,
-            numPartitions: shape.partitions,
-            replicationFactor: shape.replicationFactor,
-            assignments: [],
-            configs,
-          },
-        ],
-        timeoutMs: CALL_TIMEOUT_MS,
-      },
-    )
+    const { topics } = await this.#connection.requestAt(createTopicsApi, 4, {
+      topics: [
+        {
+          name: shape.name,
+          numPartitions: shape.partitions,
+          replicationFactor: shape.replicationFactor,
+          assignments: [],
+          configs,
+        },
+      ],
+      timeoutMs: CALL_TIMEOUT_MS,
+    })
     const [topic] = topics
     if (topic === undefined || topic.errorCode === 0) return
     const why = topic.errorMessage ?? errorName(topic.errorCode)
@@ -53,17 +50,16 @@ export class Admin {
   }
 
   async hasTopic(name: string): Promise<boolean> {
-    const { topics } = await this.#rpc.call(
-      metadataApi,
-      { version: 8 },
-      { topics: [{ name }], allowAutoTopicCreation: false },
-    )
+    const { topics } = await this.#connection.requestAt(metadataApi, 8, {
+      topics: [{ name }],
+      allowAutoTopicCreation: false,
+    })
     return topics[0]?.errorCode === 0
   }
 
   async deleteTopic(name: string): Promise<void> {
     const request = { topicNames: [name], timeoutMs: CALL_TIMEOUT_MS }
-    const { responses } = await this.#rpc.call(deleteTopicsApi, { version: 3 }, request)
+    const { responses } = await this.#connection.requestAt(deleteTopicsApi, 3, request)
     const code = responses[0]?.errorCode ?? 0
     if (code !== 0) throw new BenchError(`cannot delete the topic ${name}: ${errorName(code)}`)
   }
@@ -82,19 +78,15 @@ export class Admin {
   }
 
   close(): void {
-    this.#rpc.close()
+    this.#connection.close()
   }
 
   async #leadersNow(shape: TopicShape): Promise<Address[] | null> {
     const request = { topics: [{ name: shape.name }], allowAutoTopicCreation: false }
-    const metadata = await this.#rpc.call(
-      metadataApi,
-      { version: 8 },
-      {
-        ...request,
-        includeTopicAuthorizedOperations: false,
-      },
-    )
+    const metadata = await this.#connection.requestAt(metadataApi, 8, {
+      ...request,
+      includeTopicAuthorizedOperations: false,
+    })
     const partitions = metadata.topics[0]?.partitions ?? []
     if (partitions.length < shape.partitions) return null
     const leaders: Address[] = []

@@ -49,7 +49,12 @@ class FakeBroker {
   }
 
   #answer(frame: Buffer, socket: Socket): void {
-    const { requestApiKey, requestApiVersion: version, bodyStart } = decodeRequestHeader(frame)
+    const {
+      requestApiKey,
+      requestApiVersion: version,
+      correlationId,
+      bodyStart,
+    } = decodeRequestHeader(frame)
     if (requestApiKey === produceApi.key) {
       const request = decodeMessage(produceApi.request, version, frame, bodyStart)
       const delayMs = Math.max(0, this.stallUntilMs - this.#env.clock.monotonicMs())
@@ -62,12 +67,14 @@ class FakeBroker {
       const { topics } = decodeMessage(createTopicsApi.request, version, frame, bodyStart)
       for (const { name } of topics) this.topics.add(name)
       const answers = topics.map(({ name }) => ({ name, errorCode: 0, errorMessage: null }))
-      socket.write(encodeResponseFrame(createTopicsApi, version, 1, { topics: answers }))
+      socket.write(
+        encodeResponseFrame(createTopicsApi, version, correlationId, { topics: answers }),
+      )
     } else if (requestApiKey === deleteTopicsApi.key) {
       const { topicNames } = decodeMessage(deleteTopicsApi.request, version, frame, bodyStart)
       for (const name of topicNames) this.topics.delete(name)
       const responses = topicNames.map(name => ({ name, errorCode: 0 }))
-      socket.write(encodeResponseFrame(deleteTopicsApi, version, 1, { responses }))
+      socket.write(encodeResponseFrame(deleteTopicsApi, version, correlationId, { responses }))
     } else {
       const { topics } = decodeMessage(metadataApi.request, version, frame, bodyStart)
       const partitions = [0, 1].map(partitionIndex => ({
@@ -78,7 +85,7 @@ class FakeBroker {
         isrNodes: [1],
       }))
       socket.write(
-        encodeResponseFrame(metadataApi, version, 1, {
+        encodeResponseFrame(metadataApi, version, correlationId, {
           brokers: [{ nodeId: 1, host: 'broker', port: 9092 }],
           topics: (topics ?? []).map(({ name }) => ({ errorCode: 0, name, partitions })),
         }),
@@ -243,7 +250,14 @@ t.test('latency counts from when a request was due, not from when it could be se
   const { sim, broker, env } = await world()
   const socket = await sim.complete(env.net.connect({ host: 'broker', port: 9092, timeoutMs: 100 }))
   const meter = new Meter()
-  const template = { topic: 't', partition: 0, acks: 1, recordCount: 1, recordBytes: 10, nowMs: 0 }
+  const template = {
+    topic: 't',
+    partitions: [0],
+    acks: 1,
+    recordCount: 1,
+    recordBytes: 10,
+    nowMs: 0,
+  }
   const load = new ProduceLoad(env, socket, meter, {
     requests: [produceRequest(template, Buffer.alloc(100))],
     payloadBytes: 10,
@@ -265,7 +279,7 @@ t.test('a broker that disappears ends the run', async t => {
   const { sim, env } = await world()
   const scenarios = [scenarioByName('produce-one')!]
   sim.after(100, () => sim.kill('broker'))
-  await t.rejects(sim.complete(runBench(env, { ...OPTIONS, scenarios })), /closed|ECONN|nothing/)
+  await t.rejects(sim.complete(runBench(env, { ...OPTIONS, scenarios })), /closed|lost|nothing/)
 })
 
 t.test('a start is timed until the first response, and the processes are stopped', async t => {

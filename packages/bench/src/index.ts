@@ -8,6 +8,7 @@ export {
   javaProducerFigures,
   librdkafkaFigures,
 } from './client-figures.ts'
+export { connect, parseBootstrap } from './connect.ts'
 export {
   committedOffsets,
   GroupLoad,
@@ -27,7 +28,6 @@ export { localPageCache } from './page-cache.ts'
 export { readUsage, type Usage } from './process-usage.ts'
 export { formatReport } from './report.ts'
 export { medianOf, resultOf, resultOfTime, type ScenarioResult } from './results.ts'
-export { type Address, parseBootstrap, Rpc } from './rpc.ts'
 export {
   ACL_TARGET,
   type BenchOptions,

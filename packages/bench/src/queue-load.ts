@@ -1,11 +1,11 @@
 // Share groups with Weir's settings of queues at work: order by key with slow handlers, or a tenant with a backlog
 // beside others.
 
+import type { Address } from '@weir/client'
 import { alterConfigs, Cluster, Producer, ShareConsumer, type ShareRecord } from '@weir/client'
 import { type Env, errorMessage } from '@weir/core'
 import { BenchError } from './bench-error.ts'
 import type { Meter } from './meter.ts'
-import type { Address } from './rpc.ts'
 import type { Load } from './scenario-loads.ts'
 
 export interface QueueShape {

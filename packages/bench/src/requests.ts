@@ -17,7 +17,8 @@ const FETCH_VERSION = 11
 
 export interface ProduceTemplate {
   readonly topic: string
-  readonly partition: number
+  /** The request has the same batch for each of these partitions. */
+  readonly partitions: readonly number[]
   readonly acks: number
   readonly recordCount: number
   readonly recordBytes: number
@@ -30,15 +31,8 @@ export interface ProduceTemplate {
   readonly headers?: NewRecord['headers']
 }
 
-/**
- * A produce request with one batch, or with one for each of `partitionCount` partitions, starting
- * at `template.partition`. Its records contain pieces of `content`.
- */
-export function produceRequest(
-  template: ProduceTemplate,
-  content: Buffer,
-  partitionCount = 1,
-): Buffer {
+/** A produce request whose records contain pieces of `content`. */
+export function produceRequest(template: ProduceTemplate, content: Buffer): Buffer {
   const { codec = 'none', keys = 0, firstKey = 0, headers = [] } = template
   const builder = new RecordBatchBuilder({ codec })
   for (let i = 0; i < template.recordCount; i++) {
@@ -48,10 +42,7 @@ export function produceRequest(
     builder.append({ timestamp: template.nowMs, key, value, headers })
   }
   const records = builder.build()
-  const partitionData = Array.from({ length: partitionCount }, (_, i) => ({
-    index: template.partition + i,
-    records,
-  }))
+  const partitionData = template.partitions.map(index => ({ index, records }))
   const chunks = encodeRequestFrame(
     produceApi,
     { version: PRODUCE_VERSION, correlationId: 1, clientId: CLIENT_ID },
@@ -69,14 +60,22 @@ export interface ProduceAnswer {
   readonly baseOffset: number
 }
 
-/** Reads a response without its size: correlation id, then one topic with one partition. */
+/** Index, error, base offset, append time and log start offset. */
+const PRODUCED_PARTITION_BYTES = 4 + 2 + 8 + 8 + 8
+
+/**
+ * Reads a response for one topic, without its size. Returns the first error of any partition, and the
+ * offset of the first partition.
+ */
 export function readProduceAnswer(answer: Buffer): ProduceAnswer {
   // correlationId, topic count, name length, name, partition count, index
   const at = 4 + 4 + 2 + answer.readInt16BE(8) + 4 + 4
-  return {
-    error: errorName(answer.readInt16BE(at)),
-    baseOffset: Number(answer.readBigInt64BE(at + 2)),
+  const partitionCount = answer.readInt32BE(at - 8)
+  let code = 0
+  for (let i = 0; i < partitionCount && code === 0; i++) {
+    code = answer.readInt16BE(at + i * PRODUCED_PARTITION_BYTES)
   }
+  return { error: errorName(code), baseOffset: Number(answer.readBigInt64BE(at + 2)) }
 }
 
 export interface FetchTemplate {

@@ -1,9 +1,10 @@
 // Measures how soon scheduled records arrive again after a restart, while many others wait for their time.
 
+import type { Address } from '@weir/client'
 import { Cluster, listOffsets, OFFSET_LATEST, Producer } from '@weir/client'
 import type { Env } from '@weir/core'
 import { BenchError } from './bench-error.ts'
-import { type Address, parseBootstrap } from './rpc.ts'
+import { parseBootstrap } from './connect.ts'
 import type { BenchTarget } from './scenario-run.ts'
 import { untilAnswering } from './start-time.ts'
 

@@ -1,5 +1,6 @@
 // The connections that send and receive during a scenario, on one topic.
 
+import type { Address } from '@weir/client'
 import type { Env } from '@weir/core'
 import type { TopicShape } from './admin.ts'
 import { BenchError } from './bench-error.ts'
@@ -9,7 +10,6 @@ import { Meter } from './meter.ts'
 import { ProduceLoad } from './produce-load.ts'
 import { QueueLoad } from './queue-load.ts'
 import { produceRequest } from './requests.ts'
-import type { Address } from './rpc.ts'
 import type { Scenario } from './scenarios.ts'
 import { ShareLoad, startAtFirstRecord } from './share-load.ts'
 import { TransactionLoad } from './transaction-load.ts'
@@ -67,29 +67,34 @@ export class ScenarioLoads {
     return this.#env.net.connect({ ...address, timeoutMs: CONNECT_TIMEOUT_MS })
   }
 
-  #request(partition: number, recordCount: number, recordBytes: number, firstKey = 0): Buffer {
+  #request(partitions: number[], recordCount: number, recordBytes: number, firstKey = 0): Buffer {
     const { acks, codec, keys, isLater } = this.#scenario
     const nowMs = this.#env.clock.nowMs()
     const topic = this.#topic.name
     const dueMs = String(Math.round(nowMs + LATER_MS))
     const headers = isLater ? [{ key: 'weir-deliver-at', value: dueMs }] : []
     const size = { recordCount, recordBytes }
-    const template = { topic, partition, acks, ...size, nowMs, codec, keys, firstKey, headers }
+    const template = { topic, partitions, acks, ...size, nowMs, codec, keys, firstKey, headers }
     return produceRequest(template, this.#content)
   }
 
   async produce(): Promise<Load[]> {
     const { connections, inFlight, recordCount, recordBytes, requestsPerSecond } = this.#scenario
+    const { partitionsPerRequest } = this.#scenario
+    const shares = this.#sharesOfConnections()
     const loads: Load[] = []
     for (let i = 0; i < connections; i++) {
-      const partition = i % this.#topic.partitions
-      const socket = await this.#connect(partition)
+      const own = shares[i] ?? []
+      const size = Math.min(partitionsPerRequest, own.length)
+      // The last request is filled up from the start, so that all have the same payload.
+      const requests = Array.from({ length: Math.ceil(own.length / size) }, (_, index) => {
+        const partitions = [...own, ...own].slice(index * size, (index + 1) * size)
+        return this.#request(partitions, recordCount, recordBytes)
+      })
       loads.push(
-        new ProduceLoad(this.#env, socket, this.#meter, {
-          requests: this.#partitionsOf(i).map(each =>
-            this.#request(each, recordCount, recordBytes),
-          ),
-          payloadBytes: recordCount * recordBytes,
+        new ProduceLoad(this.#env, await this.#connect(own[0] ?? 0), this.#meter, {
+          requests,
+          payloadBytes: size * recordCount * recordBytes,
           maxInFlight: inFlight,
           requestsPerSecond: requestsPerSecond === null ? null : requestsPerSecond / connections,
         }),
@@ -98,16 +103,16 @@ export class ScenarioLoads {
     return loads
   }
 
-  /** The partitions of a connection: every n-th one, if the connected broker leads it. */
-  #partitionsOf(connection: number): number[] {
-    const first = connection % this.#topic.partitions
-    const leader = this.#leaders[first]
-    const partitions: number[] = []
-    for (let i = first; i < this.#topic.partitions; i += this.#scenario.connections) {
-      const other = this.#leaders[i]
-      if (other?.host === leader?.host && other?.port === leader?.port) partitions.push(i)
+  /** The partitions of each connection. The connections to a broker share those that it leads. */
+  #sharesOfConnections(): number[][] {
+    const { partitions } = this.#topic
+    const leaders = this.#leaders.map(({ host, port }) => `${host}:${port}`)
+    const shares = Array.from({ length: this.#scenario.connections }, (_, i) => [i % partitions])
+    for (let partition = shares.length; partition < partitions; partition++) {
+      const candidates = shares.filter(([first = 0]) => leaders[first] === leaders[partition])
+      candidates.sort((one, other) => one.length - other.length)[0]?.push(partition)
     }
-    return partitions
+    return shares
   }
 
   async fetch(): Promise<Load[]> {
@@ -185,7 +190,7 @@ export class ScenarioLoads {
       this.#meter.bytes += recordBytes
     }
     const producer = new ProduceLoad(this.#env, await this.#connect(0), produced, {
-      requests: [this.#request(0, recordCount, recordBytes)],
+      requests: [this.#request([0], recordCount, recordBytes)],
       payloadBytes: recordBytes,
       maxInFlight: inFlight,
       requestsPerSecond,
@@ -223,7 +228,7 @@ export class ScenarioLoads {
     const loads: ProduceLoad[] = []
     for (let partition = 0; partition < this.#topic.partitions; partition++) {
       const requests = Array.from({ length: Math.max(1, keys / recordCount) }, (_, index) =>
-        this.#request(partition, recordCount, recordBytes, index * recordCount),
+        this.#request([partition], recordCount, recordBytes, index * recordCount),
       )
       const options = { requests, payloadBytes, maxInFlight: 3, requestsPerSecond: null }
       const socket = await this.#connect(partition)

@@ -20,6 +20,9 @@ export interface Scenario {
   readonly connections: number
   /** Requests in flight per connection. */
   readonly inFlight: number
+  /** A produce request has a batch for each of so many partitions. */
+  readonly partitionsPerRequest: number
+  /** Records per batch. */
   readonly recordCount: number
   readonly recordBytes: number
   readonly acks: number
@@ -75,6 +78,7 @@ const PRODUCE: Omit<Scenario, 'name' | 'title'> = {
   kind: 'produce',
   connections: 6,
   inFlight: 5,
+  partitionsPerRequest: 1,
   recordCount: 1,
   recordBytes: 100,
   acks: -1,
@@ -95,6 +99,15 @@ const PRODUCE: Omit<Scenario, 'name' | 'title'> = {
 
 /** 100 records of 1,000 bytes: a request of 100 KB. */
 const LARGE = { recordCount: 100, recordBytes: 1_000 }
+
+/** Small batches for many partitions, as producers with keys send them. */
+const WIDE = {
+  partitions: 1_000,
+  partitionsPerRequest: 50,
+  recordBytes: 1_000,
+  connections: 20,
+  inFlight: 2,
+}
 
 const PROTOCOLS = ['classic', 'consumer'] as const
 
@@ -212,6 +225,19 @@ export const SCENARIOS: readonly Scenario[] = [
     title: 'produce, one 100-byte record a request, 1,000 partitions in turn, 16 connections x 5',
     connections: 16,
     partitions: 1_000,
+  },
+  {
+    ...PRODUCE,
+    ...WIDE,
+    name: 'produce-wide',
+    title: 'produce, 1,000 partitions, 50 per request with 1 KB each, 20 connections x 2 in flight',
+  },
+  {
+    ...PRODUCE,
+    ...WIDE,
+    name: 'produce-wide-synced',
+    title: 'produce, 1,000 partitions, 50 per request with 1 KB each, flush.messages=1',
+    topicConfigs: { 'flush.messages': '1' },
   },
   {
     ...PRODUCE,

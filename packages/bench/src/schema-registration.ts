@@ -5,7 +5,7 @@ import type { Env } from '@weir/core'
 import { errorName, produceApi, RecordBatchBuilder } from '@weir/protocol'
 import type { Admin } from './admin.ts'
 import { BenchError } from './bench-error.ts'
-import { Rpc } from './rpc.ts'
+import { connect } from './connect.ts'
 
 const SCHEMAS = {
   name: '_schemas',
@@ -28,23 +28,17 @@ export async function registerSchema(env: Env, admin: Admin, topic: string): Pro
     key: JSON.stringify({ keytype: 'SCHEMA', subject, version: 1, magic: 1 }),
     value: JSON.stringify({ subject, version: 1, id, schema: '"bytes"', deleted: false }),
   })
-  const rpc = await Rpc.connect(env, leader)
+  const connection = await connect(env, leader)
   try {
-    const { responses } = await rpc.call(
-      produceApi,
-      { version: PRODUCE_VERSION },
-      {
-        acks: -1,
-        timeoutMs: TIMEOUT_MS,
-        topicData: [
-          { name: SCHEMAS.name, partitionData: [{ index: 0, records: builder.build() }] },
-        ],
-      },
-    )
+    const { responses } = await connection.requestAt(produceApi, PRODUCE_VERSION, {
+      acks: -1,
+      timeoutMs: TIMEOUT_MS,
+      topicData: [{ name: SCHEMAS.name, partitionData: [{ index: 0, records: builder.build() }] }],
+    })
     const code = responses[0]?.partitionResponses[0]?.errorCode ?? 0
     if (code !== 0) throw new BenchError(`cannot register a schema: ${errorName(code)}`)
     return id
   } finally {
-    rpc.close()
+    connection.close()
   }
 }

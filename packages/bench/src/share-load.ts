@@ -1,7 +1,9 @@
 // A worker of a share group: it takes records and accepts them with its next request, as consumers
 // do, but does not look into them. It asks each broker that leads some of its partitions in turn.
 
-import type { Env } from '@weir/core'
+import type { Address, Connection } from '@weir/client'
+import { ClientError } from '@weir/client'
+import { BufferPool, type Env } from '@weir/core'
 import {
   errorName,
   incrementalAlterConfigsApi,
@@ -10,10 +12,10 @@ import {
   shareGroupHeartbeatApi,
 } from '@weir/protocol'
 import { BenchError } from './bench-error.ts'
+import { connect } from './connect.ts'
 import { connectCoordinator } from './groups/connect-coordinator.ts'
 import { COORDINATOR_ERRORS } from './groups/member-protocol.ts'
 import type { Meter } from './meter.ts'
-import { type Address, Rpc } from './rpc.ts'
 import type { Load } from './scenario-loads.ts'
 
 export interface ShareLoadOptions {
@@ -32,7 +34,7 @@ interface Batch {
 
 /** One broker's part of the assignment, with a share session. */
 interface Session {
-  readonly rpc: Rpc
+  readonly connection: Connection
   readonly partitions: readonly number[]
   epoch: number
   /** What the last response gave, by partition. */
@@ -45,17 +47,19 @@ const ACCEPT = 1
 const LEAVE_EPOCH = -1
 const ASSIGNMENT_TIMEOUT_MS = 30_000
 const ASK_AGAIN_MS = 100
+/** New memory for each response would take more time than the rest of the client. */
+const MEMORY = { pool: new BufferPool(64 << 20), maxReusedBytes: 4 << 20 }
 const MAX_RECORDS = 500
 const MAX_WAIT_MS = 500
 
 /** New groups would start at the end of the topic. */
 export async function startAtFirstRecord(env: Env, at: Address, groupId: string): Promise<void> {
-  const rpc = await Rpc.connect(env, at)
+  const connection = await connect(env, at)
   const configs = [{ name: 'share.auto.offset.reset', configOperation: SET, value: 'earliest' }]
   const resources = [{ resourceType: GROUP_RESOURCE, resourceName: groupId, configs }]
   const request = { resources, validateOnly: false }
-  const { responses } = await rpc.call(incrementalAlterConfigsApi, { version: 1 }, request)
-  rpc.close()
+  const { responses } = await connection.requestAt(incrementalAlterConfigsApi, 1, request)
+  connection.close()
   const error = errorName(responses[0]?.errorCode ?? 0)
   if (error !== 'NONE') throw new BenchError(`cannot set where a share group starts: ${error}`)
 }
@@ -65,7 +69,7 @@ export class ShareLoad implements Load {
   readonly #meter: Meter
   readonly #options: ShareLoadOptions
   readonly #memberId: string
-  #coordinator: Rpc | null = null
+  #coordinator: Connection | null = null
   #memberEpoch = 0
   #topicId = ''
   #sessions: Session[] = []
@@ -107,7 +111,7 @@ export class ShareLoad implements Load {
 
   close(): void {
     this.#coordinator?.close()
-    for (const { rpc } of this.#sessions) rpc.close()
+    for (const { connection } of this.#sessions) connection.close()
   }
 
   /** A new group has none for a moment. */
@@ -116,7 +120,7 @@ export class ShareLoad implements Load {
     try {
       this.#coordinator = await connectCoordinator(this.#env, bootstrap, groupId)
     } catch (error) {
-      if (!(error instanceof BenchError)) throw error
+      if (!(error instanceof BenchError || error instanceof ClientError)) throw error
     }
   }
 
@@ -129,7 +133,7 @@ export class ShareLoad implements Load {
       memberEpoch: this.#memberEpoch,
       subscribedTopicNames: this.#memberEpoch === 0 ? [topic] : null,
     }
-    const answer = await this.#coordinator?.call(shareGroupHeartbeatApi, { version: 1 }, request)
+    const answer = await this.#coordinator?.requestAt(shareGroupHeartbeatApi, 1, request)
     const error = errorName(answer?.errorCode ?? 0)
     // A coordinator that is not there yet is asked again.
     if (answer === undefined || COORDINATOR_ERRORS.has(error)) return []
@@ -151,8 +155,8 @@ export class ShareLoad implements Load {
       known.partitions.push(partition)
     }
     for (const { leader, partitions: led } of byLeader.values()) {
-      const rpc = await Rpc.connect(this.#env, leader)
-      this.#sessions.push({ rpc, partitions: led, epoch: 0, taken: new Map() })
+      const connection = await connect(this.#env, leader, { memory: MEMORY })
+      this.#sessions.push({ connection, partitions: led, epoch: 0, taken: new Map() })
     }
   }
 
@@ -178,34 +182,31 @@ export class ShareLoad implements Load {
   async #fetch(session: Session): Promise<void> {
     const startedMs = this.#env.clock.monotonicMs()
     const listed = session.epoch === 0 ? session.partitions : [...session.taken.keys()]
-    const answer = await session.rpc.call(
-      shareFetchApi,
-      { version: 1 },
-      {
-        groupId: this.#options.groupId,
-        memberId: this.#memberId,
-        shareSessionEpoch: session.epoch,
-        maxWaitMs: MAX_WAIT_MS,
-        minBytes: 1,
-        maxRecords: MAX_RECORDS,
-        batchSize: MAX_RECORDS,
-        topics: [
-          {
-            topicId: this.#topicId,
-            partitions: listed.map(partitionIndex => ({
-              partitionIndex,
-              acknowledgementBatches: (session.taken.get(partitionIndex) ?? []).map(batch => ({
-                ...batch,
-                acknowledgeTypes: [ACCEPT],
-              })),
+    const answer = await session.connection.requestAt(shareFetchApi, 1, {
+      groupId: this.#options.groupId,
+      memberId: this.#memberId,
+      shareSessionEpoch: session.epoch,
+      maxWaitMs: MAX_WAIT_MS,
+      minBytes: 1,
+      maxRecords: MAX_RECORDS,
+      batchSize: MAX_RECORDS,
+      topics: [
+        {
+          topicId: this.#topicId,
+          partitions: listed.map(partitionIndex => ({
+            partitionIndex,
+            acknowledgementBatches: (session.taken.get(partitionIndex) ?? []).map(batch => ({
+              ...batch,
+              acknowledgeTypes: [ACCEPT],
             })),
-          },
-        ],
-        forgottenTopicsData: [],
-      },
-    )
+          })),
+        },
+      ],
+      forgottenTopicsData: [],
+    })
     session.epoch++
     session.taken = this.#take(answer)
+    session.connection.giveBack()
     this.#meter.latency.record(this.#env.clock.monotonicMs() - startedMs)
   }
 

@@ -1,12 +1,14 @@
 // Measures the time from the start of a broker's processes to the first response, and their memory
 // when idle.
 
-import { type Env, NetError } from '@weir/core'
+import type { Connection } from '@weir/client'
+import { ClientError } from '@weir/client'
+import type { Env } from '@weir/core'
 import { metadataApi } from '@weir/protocol'
 import { BenchError } from './bench-error.ts'
+import { connect, parseBootstrap } from './connect.ts'
 import { readUsage } from './process-usage.ts'
 import { resultOfTime, type ScenarioResult } from './results.ts'
-import { parseBootstrap, Rpc } from './rpc.ts'
 
 /** Processes that were just started. */
 export interface LaunchedBroker {
@@ -64,20 +66,19 @@ export async function untilAnswering(
 
 /** The number of brokers that the node knows; 0 while it does not respond. */
 async function brokerCount(env: Env, address: string): Promise<number> {
-  let rpc: Rpc | null = null
+  let connection: Connection | null = null
   try {
-    rpc = await Rpc.connect(env, parseBootstrap(address))
-    const options = { version: 8, timeoutMs: CALL_TIMEOUT_MS }
-    const { brokers } = await rpc.call(metadataApi, options, {
+    connection = await connect(env, parseBootstrap(address), { requestTimeoutMs: CALL_TIMEOUT_MS })
+    const { brokers } = await connection.requestAt(metadataApi, 8, {
       topics: [],
       allowAutoTopicCreation: false,
       includeTopicAuthorizedOperations: false,
     })
     return brokers.length
   } catch (error) {
-    if (error instanceof BenchError || error instanceof NetError) return 0
+    if (error instanceof ClientError) return 0
     throw error
   } finally {
-    rpc?.close()
+    connection?.close()
   }
 }

@@ -1,10 +1,10 @@
 // A transactional producer at work: each transaction writes records to two partitions and commits offsets of a
 // group with them, as a job does that reads, computes and writes exactly once.
 
+import type { Address } from '@weir/client'
 import { Cluster, type TransactionalBatch, TransactionalProducer } from '@weir/client'
 import { type Env, errorMessage } from '@weir/core'
 import type { Meter } from './meter.ts'
-import type { Address } from './rpc.ts'
 import type { Load } from './scenario-loads.ts'
 
 export interface TransactionLoadOptions {

@@ -1,6 +1,7 @@
 // A member of a classic group: JoinGroup, SyncGroup, Heartbeat. The leader assigns the partitions
 // in turn.
 
+import type { Connection } from '@weir/client'
 import {
   consumerProtocolAssignment,
   consumerProtocolSubscription,
@@ -13,7 +14,6 @@ import {
   leaveGroupApi,
   syncGroupApi,
 } from '@weir/protocol'
-import type { Rpc } from '../rpc.ts'
 import {
   COORDINATOR_ERRORS,
   type MemberProtocol,
@@ -37,23 +37,25 @@ export class ClassicMember implements MemberProtocol {
     this.#subscription = encodeVersioned(consumerProtocolSubscription, 0, { topics: [shape.topic] })
   }
 
-  async step(rpc: Rpc): Promise<Step> {
-    return this.epoch === NOT_JOINED ? await this.#join(rpc) : await this.#heartbeat(rpc)
+  async step(connection: Connection): Promise<Step> {
+    return this.epoch === NOT_JOINED
+      ? await this.#join(connection)
+      : await this.#heartbeat(connection)
   }
 
-  async #heartbeat(rpc: Rpc): Promise<Step> {
+  async #heartbeat(connection: Connection): Promise<Step> {
     const { groupId } = this.#shape
     const { memberId, epoch: generationId } = this
-    const answer = await rpc.call(heartbeatApi, { version: 4 }, { groupId, generationId, memberId })
+    const answer = await connection.requestAt(heartbeatApi, 4, { groupId, generationId, memberId })
     return this.#after(errorName(answer.errorCode), HEARTBEAT_INTERVAL_MS)
   }
 
-  async #join(rpc: Rpc): Promise<Step> {
+  async #join(connection: Connection): Promise<Step> {
     const { groupId, sessionTimeoutMs } = this.#shape
     const timeoutMs = REBALANCE_TIMEOUT_MS + 10_000
-    const joined = await rpc.call(
+    const joined = await connection.requestAt(
       joinGroupApi,
-      { version: 7, timeoutMs },
+      7,
       {
         groupId,
         sessionTimeoutMs,
@@ -62,6 +64,7 @@ export class ClassicMember implements MemberProtocol {
         protocolType: 'consumer',
         protocols: [{ name: 'round', metadata: this.#subscription }],
       },
+      timeoutMs,
     )
     const error = errorName(joined.errorCode)
     if (error === 'MEMBER_ID_REQUIRED') {
@@ -70,9 +73,9 @@ export class ClassicMember implements MemberProtocol {
     }
     if (error !== 'NONE') return this.#after(error, 0)
     this.memberId = joined.memberId
-    const synced = await rpc.call(
+    const synced = await connection.requestAt(
       syncGroupApi,
-      { version: 5, timeoutMs },
+      5,
       {
         groupId,
         generationId: joined.generationId,
@@ -81,6 +84,7 @@ export class ClassicMember implements MemberProtocol {
         protocolName: 'round',
         assignments: this.#assignments(joined),
       },
+      timeoutMs,
     )
     const syncError = errorName(synced.errorCode)
     if (syncError === 'NONE') {
@@ -112,9 +116,9 @@ export class ClassicMember implements MemberProtocol {
     return { error, delayMs: 0 }
   }
 
-  async leave(rpc: Rpc): Promise<void> {
+  async leave(connection: Connection): Promise<void> {
     const { groupId } = this.#shape
     const members = [{ memberId: this.memberId }]
-    await rpc.call(leaveGroupApi, { version: 4 }, { groupId, members })
+    await connection.requestAt(leaveGroupApi, 4, { groupId, members })
   }
 }

@@ -1,27 +1,33 @@
 // How the load of groups finds the coordinator of a group.
 
+import type { Address, Connection } from '@weir/client'
 import type { Env } from '@weir/core'
 import { errorName, findCoordinatorApi } from '@weir/protocol'
 import { BenchError } from '../bench-error.ts'
-import { type Address, Rpc } from '../rpc.ts'
+import { connect } from '../connect.ts'
 
 const GROUP_KEY = 0
 const CALL_TIMEOUT_MS = 10_000
 
 /** Connects to the coordinator of a group. Throws BenchError if there is none yet. */
-export async function connectCoordinator(env: Env, seed: Address, groupId: string): Promise<Rpc> {
-  const rpc = await Rpc.connect(env, seed)
+export async function connectCoordinator(
+  env: Env,
+  seed: Address,
+  groupId: string,
+): Promise<Connection> {
+  const connection = await connect(env, seed)
   try {
-    const { coordinators } = await rpc.call(
+    const { coordinators } = await connection.requestAt(
       findCoordinatorApi,
-      { version: 4, timeoutMs: CALL_TIMEOUT_MS },
+      4,
       { keyType: GROUP_KEY, coordinatorKeys: [groupId] },
+      CALL_TIMEOUT_MS,
     )
     const [found] = coordinators
     const error = errorName(found?.errorCode ?? -1)
     if (found === undefined || error !== 'NONE') throw new BenchError(error)
-    return await Rpc.connect(env, { host: found.host, port: found.port })
+    return await connect(env, { host: found.host, port: found.port })
   } finally {
-    rpc.close()
+    connection.close()
   }
 }

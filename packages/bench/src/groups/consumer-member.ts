@@ -1,8 +1,8 @@
 // A member of a consumer group (KIP-848), which only uses heartbeats. It adopts a new assignment at
 // once, and confirms it in the next heartbeat.
 
+import type { Connection } from '@weir/client'
 import { consumerGroupHeartbeatApi, errorName } from '@weir/protocol'
-import type { Rpc } from '../rpc.ts'
 import {
   COORDINATOR_ERRORS,
   type MemberProtocol,
@@ -28,22 +28,18 @@ export class ConsumerMember implements MemberProtocol {
     this.memberId = memberId
   }
 
-  async step(rpc: Rpc): Promise<Step> {
+  async step(connection: Connection): Promise<Step> {
     const isFull = this.#isFull || this.epoch === JOIN_EPOCH
     // Until there is a response.
     this.#isFull = true
-    const answer = await rpc.call(
-      consumerGroupHeartbeatApi,
-      { version: 1 },
-      {
-        groupId: this.#shape.groupId,
-        memberId: this.memberId,
-        memberEpoch: this.epoch,
-        rebalanceTimeoutMs: isFull ? REBALANCE_TIMEOUT_MS : -1,
-        subscribedTopicNames: isFull ? [this.#shape.topic] : null,
-        topicPartitions: isFull ? this.#ownedTopics() : null,
-      },
-    )
+    const answer = await connection.requestAt(consumerGroupHeartbeatApi, 1, {
+      groupId: this.#shape.groupId,
+      memberId: this.memberId,
+      memberEpoch: this.epoch,
+      rebalanceTimeoutMs: isFull ? REBALANCE_TIMEOUT_MS : -1,
+      subscribedTopicNames: isFull ? [this.#shape.topic] : null,
+      topicPartitions: isFull ? this.#ownedTopics() : null,
+    })
     const error = errorName(answer.errorCode)
     if (COORDINATOR_ERRORS.has(error)) return { error, delayMs: 0 }
     if (error !== 'NONE') {
@@ -69,10 +65,10 @@ export class ConsumerMember implements MemberProtocol {
     return [{ topicId: this.#topicId, partitions: this.owned }]
   }
 
-  async leave(rpc: Rpc): Promise<void> {
+  async leave(connection: Connection): Promise<void> {
     const { groupId } = this.#shape
     const request = { groupId, memberId: this.memberId, memberEpoch: LEAVE_EPOCH }
-    await rpc.call(consumerGroupHeartbeatApi, { version: 1 }, request)
+    await connection.requestAt(consumerGroupHeartbeatApi, 1, request)
   }
 }
 

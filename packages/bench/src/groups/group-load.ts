@@ -1,9 +1,9 @@
 // Many groups with steady members on one topic. Every group consumes all partitions.
 
+import type { Address, Connection } from '@weir/client'
 import type { Env } from '@weir/core'
 import { errorName, offsetFetchApi } from '@weir/protocol'
 import { BenchError } from '../bench-error.ts'
-import type { Address, Rpc } from '../rpc.ts'
 import { ClassicMember } from './classic-member.ts'
 import { ConsumerMember } from './consumer-member.ts'
 import { type LoadObserver, MemberLoad } from './member-load.ts'
@@ -123,15 +123,14 @@ export class GroupLoad {
 
 /** The committed offsets of a group, by partition. */
 export async function committedOffsets(
-  rpc: Rpc,
+  connection: Connection,
   groupId: string,
   topic: string,
 ): Promise<Map<number, number>> {
-  const answer = await rpc.call(
-    offsetFetchApi,
-    { version: 9 },
-    { groups: [{ groupId, topics: null }], requireStable: true },
-  )
+  const answer = await connection.requestAt(offsetFetchApi, 9, {
+    groups: [{ groupId, topics: null }],
+    requireStable: true,
+  })
   const [group] = answer.groups
   const error = errorName(group?.errorCode ?? -1)
   if (error !== 'NONE') throw new BenchError(error)

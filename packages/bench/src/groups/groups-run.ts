@@ -1,8 +1,8 @@
 // Steady groups as a load of the harness. Heartbeats and commits count as requests.
 
+import type { Address } from '@weir/client'
 import type { Env } from '@weir/core'
 import type { Meter } from '../meter.ts'
-import type { Address } from '../rpc.ts'
 import type { GroupsShape } from '../scenarios.ts'
 import { GroupLoad, type GroupLoadOptions } from './group-load.ts'
 

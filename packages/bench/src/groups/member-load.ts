@@ -1,10 +1,11 @@
 // One member of a load: finds its coordinator, stays in its group and commits steadily. If the
 // coordinator disappears, it finds the new one and continues with its epoch.
 
-import { type Env, NetError } from '@weir/core'
+import type { Address, Connection } from '@weir/client'
+import { ClientError } from '@weir/client'
+import type { Env } from '@weir/core'
 import { errorName, offsetCommitApi } from '@weir/protocol'
 import { BenchError } from '../bench-error.ts'
-import type { Address, Rpc } from '../rpc.ts'
 import { connectCoordinator } from './connect-coordinator.ts'
 import { COORDINATOR_ERRORS, type MemberProtocol } from './member-protocol.ts'
 
@@ -49,7 +50,7 @@ export class MemberLoad {
   readonly #seeds: Seeds
   readonly #observer: LoadObserver
   readonly #options: MemberLoadOptions
-  #rpc: Rpc | null = null
+  #connection: Connection | null = null
   #seedIndex = 0
   #isRunning = true
 
@@ -80,19 +81,19 @@ export class MemberLoad {
       if (waitMs > 0) await clock.sleep(waitMs)
       if (!this.#isRunning) return
       try {
-        this.#rpc ??= await this.#connect()
+        this.#connection ??= await this.#connect()
         if (dueMs === stepDueMs) {
-          const { error, delayMs } = await this.protocol.step(this.#rpc)
+          const { error, delayMs } = await this.protocol.step(this.#connection)
           this.#observer.onStep(this.#options.groupId, clock.monotonicMs() - dueMs, error)
           if (COORDINATOR_ERRORS.has(error)) throw new BenchError(error)
           stepDueMs = clock.monotonicMs() + delayMs
         } else {
-          await this.#commit(this.#rpc, dueMs)
+          await this.#commit(this.#connection, dueMs)
           commitDueMs = Math.max(dueMs, clock.monotonicMs() - this.#options.commitIntervalMs)
           commitDueMs += this.#options.commitIntervalMs
         }
       } catch (error) {
-        if (!(error instanceof BenchError || error instanceof NetError)) throw error
+        if (!(error instanceof BenchError || error instanceof ClientError)) throw error
         if (!this.#isRunning) return
         this.#drop(error.message)
         await clock.sleep(RETRY_MS)
@@ -108,21 +109,21 @@ export class MemberLoad {
   /** Leaves the group, so that it does not have to wait for a session timeout. */
   async leave(): Promise<void> {
     try {
-      if (this.#rpc !== null) await this.protocol.leave(this.#rpc)
+      if (this.#connection !== null) await this.protocol.leave(this.#connection)
     } catch (error) {
       // The member is gone either way.
-      if (!(error instanceof BenchError)) throw error
+      if (!(error instanceof BenchError || error instanceof ClientError)) throw error
     }
-    this.#rpc?.close()
+    this.#connection?.close()
   }
 
   #drop(reason: string): void {
-    this.#rpc?.close()
-    this.#rpc = null
+    this.#connection?.close()
+    this.#connection = null
     this.#observer.onTrouble(this.#options.groupId, reason)
   }
 
-  async #connect(): Promise<Rpc> {
+  async #connect(): Promise<Connection> {
     const { groupId } = this.#options
     const { addresses } = this.#seeds
     const seed = addresses[this.#seedIndex++ % addresses.length]
@@ -130,15 +131,15 @@ export class MemberLoad {
     return await connectCoordinator(this.#env, seed, groupId)
   }
 
-  async #commit(rpc: Rpc, dueMs: number): Promise<void> {
+  async #commit(connection: Connection, dueMs: number): Promise<void> {
     const { groupId, topic } = this.#options
     const { memberId, epoch, owned } = this.protocol
     if (owned.length === 0) return
     const offset = this.#observer.nextOffset()
     const commit: MemberCommit = { groupId, partitions: [...owned], offset }
-    const answer = await rpc.call(
+    const answer = await connection.requestAt(
       offsetCommitApi,
-      { version: 9, timeoutMs: CALL_TIMEOUT_MS },
+      9,
       {
         groupId,
         generationIdOrMemberEpoch: epoch,
@@ -154,6 +155,7 @@ export class MemberLoad {
           },
         ],
       },
+      CALL_TIMEOUT_MS,
     )
     const codes = answer.topics.flatMap(each => each.partitions.map(({ errorCode }) => errorCode))
     const error = errorName(codes.find(code => code !== 0) ?? 0)

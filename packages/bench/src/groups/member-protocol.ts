@@ -1,6 +1,6 @@
 // What a member has to send to stay in its group, in one of the two protocols.
 
-import type { Rpc } from '../rpc.ts'
+import type { Connection } from '@weir/client'
 
 export interface MemberShape {
   readonly groupId: string
@@ -24,8 +24,8 @@ export interface MemberProtocol {
   /** The partitions of the member; empty while it joins. */
   readonly owned: readonly number[]
   /** Sends the next request: to join, or a heartbeat. Rejects if there is no response. */
-  step(rpc: Rpc): Promise<Step>
-  leave(rpc: Rpc): Promise<void>
+  step(connection: Connection): Promise<Step>
+  leave(connection: Connection): Promise<void>
 }
 
 /** Another broker is the coordinator, or it is not ready yet: the member keeps its partitions. */

@@ -32,12 +32,19 @@ class FakeCoordinator {
   }
 
   #answer(frame: Buffer, socket: Socket): void {
-    const { requestApiKey, requestApiVersion: version, bodyStart } = decodeRequestHeader(frame)
+    const {
+      requestApiKey,
+      requestApiVersion: version,
+      correlationId,
+      bodyStart,
+    } = decodeRequestHeader(frame)
     if (requestApiKey === findCoordinatorApi.key) {
       const coordinators = [
         { key: 'g', nodeId: 1, host: 'broker', port: 9092, errorCode: 0, errorMessage: null },
       ]
-      socket.write(encodeResponseFrame(findCoordinatorApi, version, 1, { coordinators }))
+      socket.write(
+        encodeResponseFrame(findCoordinatorApi, version, correlationId, { coordinators }),
+      )
     } else if (requestApiKey === consumerGroupHeartbeatApi.key) {
       const request = decodeMessage(consumerGroupHeartbeatApi.request, version, frame, bodyStart)
       const partitions = this.#heartbeat(request)
@@ -48,9 +55,9 @@ class FakeCoordinator {
         heartbeatIntervalMs: HEARTBEAT_MS,
         assignment: { topicPartitions: [{ topicId: TOPIC_ID, partitions }] },
       }
-      socket.write(encodeResponseFrame(consumerGroupHeartbeatApi, version, 1, answer))
+      socket.write(encodeResponseFrame(consumerGroupHeartbeatApi, version, correlationId, answer))
     } else {
-      socket.write(encodeResponseFrame(offsetCommitApi, version, 1, { topics: [] }))
+      socket.write(encodeResponseFrame(offsetCommitApi, version, correlationId, { topics: [] }))
     }
   }
 

@@ -2,10 +2,11 @@
 // ask for too much, and some that announce data and do not send it. They run in a separate process,
 // so that they do not slow down the measurement.
 
+import type { Address } from '@weir/client'
 import type { Env, Socket } from '@weir/core'
 import { FrameSplitter } from '@weir/protocol'
+import { parseBootstrap } from '../connect.ts'
 import { CLIENT_ID, FetchRequest, type ProduceTemplate, produceRequest } from '../requests.ts'
-import { type Address, parseBootstrap } from '../rpc.ts'
 
 export type BadPeerKind =
   | 'idle'
@@ -162,7 +163,7 @@ export class BadPeers {
     const sockets: Socket[] = []
     const requests: Buffer[] = []
     for (let i = 0; i < BUSY_CONNECTIONS; i++) {
-      const template = { topic, partition: i % BUSY_PARTITIONS, acks: -1, nowMs: clock.nowMs() }
+      const template = { topic, partitions: [i % BUSY_PARTITIONS], acks: -1, nowMs: clock.nowMs() }
       requests.push(floodRequest({ ...template, ...records }, content))
       sockets.push(
         await this.#connect(() => {
@@ -238,8 +239,9 @@ export class BadPeers {
     partitionCount: number,
   ): Buffer {
     const nowMs = this.#env.clock.nowMs()
-    const template = { topic, partition: 0, acks: -1, recordCount, recordBytes, nowMs }
-    return floodRequest(template, this.#env.random.bytes(recordBytes + 1), partitionCount)
+    const partitions = Array.from({ length: partitionCount }, (_, index) => index)
+    const template = { topic, partitions, acks: -1, recordCount, recordBytes, nowMs }
+    return floodRequest(template, this.#env.random.bytes(recordBytes + 1))
   }
 
   async #sendForEver(request: Buffer): Promise<void> {
@@ -252,8 +254,8 @@ export class BadPeers {
 }
 
 /** A Produce request of another client than the one that is measured. */
-function floodRequest(template: ProduceTemplate, content: Buffer, partitionCount = 1): Buffer {
-  const request = produceRequest(template, content, partitionCount)
+function floodRequest(template: ProduceTemplate, content: Buffer): Buffer {
+  const request = produceRequest(template, content)
   request.write(CLIENT_ID.toUpperCase(), request.indexOf(CLIENT_ID))
   return request
 }

@@ -7,13 +7,13 @@
 import type { Env } from '@weir/core'
 import { Admin } from '../admin.ts'
 import { BenchError } from '../bench-error.ts'
+import { parseBootstrap } from '../connect.ts'
 import { FetchLoad } from '../fetch-load.ts'
 import type { LatencySummary } from '../latency.ts'
 import { Meter } from '../meter.ts'
 import { readUsage } from '../process-usage.ts'
 import { ProduceLoad } from '../produce-load.ts'
 import { produceRequest } from '../requests.ts'
-import { parseBootstrap } from '../rpc.ts'
 import { WIDE_PARTITIONS } from './bad-peers.ts'
 
 const CONNECT_TIMEOUT_MS = 5_000
@@ -161,7 +161,14 @@ export class IsolationRun {
   ): Promise<ProduceLoad> {
     const { recordCount, recordBytes, maxInFlight } = shape
     const nowMs = this.#env.clock.nowMs()
-    const template = { topic: this.topic, partition: 0, acks: -1, recordCount, recordBytes, nowMs }
+    const template = {
+      topic: this.topic,
+      partitions: [0],
+      acks: -1,
+      recordCount,
+      recordBytes,
+      nowMs,
+    }
     return new ProduceLoad(this.#env, await this.#connect(), meter, {
       requests: [produceRequest(template, this.#random)],
       payloadBytes: recordCount * recordBytes,
