@@ -2,7 +2,17 @@ import { SimRandom } from '@weir/core/sim'
 import { batchAttributes, batchPositions, isControl } from '@weir/protocol'
 import t from 'tap'
 import { COMPACTED, fill, HOUR, newest, type Row, visible } from '../testing/compacted-log.ts'
-import { append, batch, marker, openWorld, reopen, START_MS, settle } from '../testing/test-kit.ts'
+import {
+  append,
+  batch,
+  CHECKPOINT_MS,
+  countWrites,
+  marker,
+  openWorld,
+  reopen,
+  START_MS,
+  settle,
+} from '../testing/test-kit.ts'
 
 t.test(
   'cleaning keeps the newest value of every key, offsets, timestamps and tombstones',
@@ -190,4 +200,44 @@ t.test('a crash at any moment during compaction loses nothing', async t => {
     }
   }
   t.ok(points > 30, `${points} points`)
+})
+
+/** A compacted log whose segments have one record each, and are half as large as they may be afterwards. */
+async function withSmallSegments(keys: readonly string[], instantDisk: boolean) {
+  const world = await openWorld({ ...COMPACTED, segmentBytes: 100 }, { instantDisk })
+  for (const key of keys) append(world.log, batch({ keys: [key] }))
+  await world.sim.complete(world.log.flush())
+  world.log.updateHighWatermark(keys.length)
+  await world.sim.run({ forMs: CHECKPOINT_MS })
+  world.log.updateConfig({ ...world.config, segmentBytes: 170 })
+  return world
+}
+
+t.test('a merged segment of the size of its first part is not mistaken for that part', async t => {
+  for (let killAt = 0, isDone = false; !isDone; killAt++) {
+    const world = await withSmallSegments(['a', 'a', 'b', 'b', 'c'], false)
+    void world.manager.runCleaner().then(() => {
+      isDone = true
+    })
+    const { eventCount } = world.sim
+    await world.sim.run(() => isDone || world.sim.eventCount >= eventCount + killAt)
+    world.sim.kill('one')
+    await reopen(world)
+    t.same(world.log.damagedRanges(), [], `killed at ${killAt}`)
+  }
+})
+
+t.test('cleaning a segment costs the same however many there are', async t => {
+  const cost = async (count: number) => {
+    const keys = Array.from({ length: count }, (_, index) => String(index >> 1))
+    const world = await withSmallSegments(keys, true)
+    const written = countWrites(world)
+    t.equal(await world.sim.complete(world.manager.runCleaner()), 1)
+    world.sim.kill('one')
+    await reopen(world)
+    t.equal(newest(await visible(world)).size, count / 2)
+    return written.bytes
+  }
+  const [few, many] = [await cost(100), await cost(1000)]
+  t.ok(many <= 12 * few, `${few} and ${many} bytes`)
 })

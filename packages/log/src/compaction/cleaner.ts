@@ -15,7 +15,7 @@ import {
   segmentPath,
 } from '../files/file-names.ts'
 import { loadAborted, writeIndexFiles } from '../partition-log/index-files.ts'
-import { writeLogCheckpoint } from '../partition-log/log-checkpoint.ts'
+import { listClosedSegment, writeLogCheckpoint } from '../partition-log/log-checkpoint.ts'
 import { examineSegment } from '../partition-log/log-damage.ts'
 import { removeIndexFiles } from '../partition-log/log-delete.ts'
 import type { LogState } from '../partition-log/log-state.ts'
@@ -294,8 +294,9 @@ class Cleaning {
         await writeLogCheckpoint(state)
       }
       await this.#replaceFiles(group, path)
-      await this.#writeIndexes(this.#replaceSegments(group, at, output))
-      await writeLogCheckpoint(state)
+      const segment = this.#replaceSegments(group, at, output)
+      await this.#writeIndexes(segment)
+      await listClosedSegment(state, segment, state.segments.length - 1)
       return true
     })
   }
@@ -340,6 +341,7 @@ class Cleaning {
     state.segments.splice(at, group.length, segment)
     state.tail?.dropBelow(segment.endOffset)
     state.structureEpoch++
+    state.isDirty = true
     for (const old of group) {
       old.isDeleted = true
       state.context.indexes.forget(old)

@@ -16,6 +16,8 @@ export const CLEANED_SUFFIX = '.cleaned'
 export const SWAP_SUFFIX = '.swap'
 /** The original bytes of a segment, after an operator accepted the loss of its damaged part. */
 export const DAMAGED_SUFFIX = '.damaged'
+/** An empty file, named by the log start offset while a full disk has no room for the checkpoint. */
+export const START_SUFFIX = '.start'
 export const PARTITION_METADATA = 'partition.metadata'
 export const LOG_CHECKPOINT = 'weir-log.checkpoint'
 export const OFFSETS_CHECKPOINT = 'weir-offsets.checkpoint'

@@ -2,12 +2,13 @@
 // of their index files, known damage, and the progress of the cleaner.
 //
 // Invariants: it is durable before a batch of a new epoch is written, so an epoch that it lacks
-// means damage; the segments in it are synced. It may lack the newest closed segments, which a
-// recovery then scans.
+// means damage; the segments in it are synced. It may lack the newest closed segments, and list
+// segments that were cleaned since. A recovery scans both kinds.
 
 import type { Disk } from '@weir/core'
 import { decodeCheckpoint, readCheckpoint, writeCheckpoint } from '../files/checkpoint-file.ts'
-import { LOG_CHECKPOINT } from '../files/file-names.ts'
+import { unlinkIfThere } from '../files/disk-reads.ts'
+import { LOG_CHECKPOINT, START_SUFFIX, segmentPath } from '../files/file-names.ts'
 import type { QuickReads } from '../files/quick-reads.ts'
 import type { DamagedRange } from '../log-types.ts'
 import type { EpochEntry } from '../segment/leader-epoch-cache.ts'
@@ -51,13 +52,16 @@ export function checkpointOf(state: LogState): LogCheckpoint {
 }
 
 /**
- * Counts a segment that was closed, and writes the checkpoint if it lacks enough of them. The file
+ * Counts a segment that was closed or cleaned, and writes the checkpoint if it lacks enough of them. The file
  * lists all segments, so writing it for each one would make a segment cost more in a longer log.
  */
-export async function listClosedSegment(state: LogState, segment: Segment): Promise<void> {
+export async function listClosedSegment(
+  state: LogState,
+  segment: Segment,
+  count: number = state.floorSegment(segment.baseOffset) + 1,
+): Promise<void> {
   state.unlistedSegments++
   state.unlistedBytes += segment.bytes
-  const count = state.floorSegment(segment.baseOffset) + 1
   const isDue =
     count <= FEW_SEGMENTS ||
     state.unlistedSegments * SEGMENTS_PER_UNLISTED >= count ||
@@ -86,14 +90,25 @@ async function writeNow(state: LogState): Promise<void> {
   const path = `${state.directory}/${LOG_CHECKPOINT}`
   const content = checkpointOf(state)
   const epoch = state.epochs.latestEpoch
-  const { mayHaveGaps } = state
+  const { mayHaveGaps, startMarks } = state
   await writeCheckpoint(state.context.env.disk, path, LOG_CHECKPOINT_KIND, content)
+  if (startMarks.length > 0) await removeStartMarks(state, startMarks)
   state.listedEndOffset = content.segments.at(-1)?.endOffset ?? 0
   state.unlistedSegments = 0
   state.unlistedBytes = 0
   if (epoch === state.epochs.latestEpoch && mayHaveGaps === state.mayHaveGaps) {
     state.isCheckpointDurable = true
   }
+}
+
+/** A mark must not outlive its checkpoint, because a truncation may lower the log start offset again. */
+async function removeStartMarks(state: LogState, marks: readonly number[]): Promise<void> {
+  const { disk } = state.context.env
+  for (const offset of marks) {
+    await unlinkIfThere(disk, segmentPath(state.directory, offset) + START_SUFFIX)
+  }
+  await disk.syncDir(state.directory)
+  state.startMarks = state.startMarks.slice(marks.length)
 }
 
 export type LogCheckpointRead =

@@ -13,6 +13,7 @@ import {
   LOG_SUFFIX,
   PRODUCERS_SUFFIX,
   SNAPSHOT_SUFFIX,
+  START_SUFFIX,
   segmentPath,
   TIME_INDEX_SUFFIX,
   TRANSACTION_INDEX_SUFFIX,
@@ -80,9 +81,20 @@ export async function removeBehindStart(
       if (error instanceof DiskError) state.context.directory.goOffline(error)
       throw error
     }
+    await unlessDiskIsFull(markStart(state), state.context.env.log)
     await removeSegments(state, segments, 0)
     await unlessDiskIsFull(writeLogCheckpoint(state), state.context.env.log)
   }
+}
+
+/** Makes the log start offset durable as the name of an empty file, which needs no block of the disk. */
+async function markStart(state: LogState): Promise<void> {
+  const { disk } = state.context.env
+  const { startOffset } = state
+  const file = await disk.open(segmentPath(state.directory, startOffset) + START_SUFFIX, 'write')
+  await file.close()
+  state.startMarks = [...state.startMarks, startOffset]
+  await disk.syncDir(state.directory)
 }
 
 export async function removeIndexFiles(state: LogState, baseOffset: number): Promise<void> {

@@ -62,6 +62,8 @@ export interface LogIdentity {
   readonly partitionIndex: number
 }
 
+const NO_MARKS: readonly number[] = []
+
 export class LogState {
   /** Replaced when the log moves to another data directory. */
   context: LogContext
@@ -112,6 +114,8 @@ export class LogState {
    */
   isCheckpointDurable: boolean
   checkpointWrite: Promise<void> | null = null
+  /** The offsets of the `.start` files in the directory. The next checkpoint replaces them. */
+  startMarks: readonly number[] = NO_MARKS
   /** The end of the last segment in the checkpoint on disk; 0 if that is not known. */
   listedEndOffset = 0
   /** The closed segments that the checkpoint on disk lacks, and their bytes. */

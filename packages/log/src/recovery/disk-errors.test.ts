@@ -348,3 +348,28 @@ t.test('retention frees space for a log that refuses appends and for the others'
   t.equal(world.log.logStartOffset, 3)
   t.match(append(world.log, batch()), { kind: 'appended', baseOffset: 3 })
 })
+
+t.test(
+  'records that retention deleted from a disk that stays full are not reported as damaged',
+  async t => {
+    const world = await openWorld(
+      { segmentBytes: 1000, retentionBytes: 500 },
+      { instantDisk: false },
+    )
+    await produce(world, new Map(), 20)
+    world.log.updateHighWatermark(20)
+    const disk = world.sim.disk('one')
+    disk.faults.capacityBytes = 0
+    await world.sim.complete(world.manager.applyRetention())
+    const { logStartOffset } = world.log
+    t.ok(logStartOffset > 0)
+    for (const capacityBytes of [0, Number.POSITIVE_INFINITY]) {
+      world.sim.kill('one')
+      disk.faults.capacityBytes = capacityBytes
+      await reopen(world)
+      t.same([world.log.logStartOffset, world.log.damagedRanges()], [logStartOffset, []])
+    }
+    const entries = await world.sim.complete(world.env.disk.readdir('/data/events-0'))
+    t.notOk(entries.some(({ name }) => name.endsWith('.start')))
+  },
+)

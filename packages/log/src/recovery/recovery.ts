@@ -13,6 +13,7 @@ import {
   LOG_SUFFIX,
   offsetOfFile,
   PARTITION_METADATA,
+  START_SUFFIX,
   segmentPath,
   TIME_INDEX_SUFFIX,
   TRANSACTION_INDEX_SUFFIX,
@@ -68,6 +69,8 @@ export interface RecoveredLog {
   readonly isMetadataRight: boolean
   readonly segments: Segment[]
   readonly startOffset: number
+  /** The offsets of the `.start` files. */
+  readonly startMarks: readonly number[]
   readonly endOffset: number
   readonly highWatermark: number
   readonly epochs: LeaderEpochCache
@@ -120,23 +123,28 @@ class LogRecovery {
     const interrupted = await finishInterrupted(this.#env, directory, this.#names, mayWrite)
     this.#actions.push(...interrupted)
     if (interrupted.length > 0) this.#names = await namesIn(this.#disk, directory)
-    const bases = this.#segmentBases()
+    const bases = this.#offsetsOfFiles(LOG_SUFFIX)
     const topicId = this.#checkpoint?.topicId ?? writtenId
     const isMetadataRight = topicId !== null && writtenId === topicId
     const recovered = await this.#recover(bases, this.#request.knownFor(topicId))
     return { topicId, isMetadataRight, ...recovered }
   }
 
-  #segmentBases(): number[] {
-    const bases = this.#names.map(name => offsetOfFile(name, LOG_SUFFIX))
-    return bases.filter(each => each !== null).sort((a, b) => a - b)
+  #offsetsOfFiles(suffix: string): number[] {
+    const offsets = this.#names.map(name => offsetOfFile(name, suffix))
+    return offsets.filter(each => each !== null).sort((a, b) => a - b)
   }
 
   async #recover(
     bases: readonly number[],
     known: KnownOffsets | null,
   ): Promise<Omit<RecoveredLog, 'topicId' | 'isMetadataRight'>> {
-    const startOffset = Math.max(this.#checkpoint?.startOffset ?? 0, known?.startOffset ?? 0)
+    const startMarks = this.#offsetsOfFiles(START_SUFFIX)
+    const startOffset = Math.max(
+      this.#checkpoint?.startOffset ?? 0,
+      known?.startOffset ?? 0,
+      startMarks.at(-1) ?? 0,
+    )
     const recoveryPoint = known?.recoveryPoint ?? 0
     const trusted = await this.#trustedSegments(bases, recoveryPoint)
     const firstScanned = bases.findIndex(base => !trusted.has(base))
@@ -165,6 +173,7 @@ class LogRecovery {
     return {
       segments,
       startOffset: begin,
+      startMarks,
       endOffset,
       highWatermark: Math.min(Math.max(knownHighWatermark, begin), endOffset),
       epochs,
@@ -190,10 +199,12 @@ class LogRecovery {
   ): Promise<Map<number, Segment>> {
     const trusted = new Map<number, Segment>()
     const summaries = new Map(this.#checkpoint?.segments.map(each => [each.baseOffset, each]))
-    for (const base of bases) {
+    for (const [index, base] of bases.entries()) {
       if (this.#request.mustScanAll === true) break
       const summary = summaries.get(base)
       if (summary === undefined || summary.endOffset > recoveryPoint) continue
+      // The cleaner may have merged the following segments into a file of the same size.
+      if (summary.endOffset !== bases[index + 1] && this.#mayHaveGaps) continue
       const stat = await this.#disk.stat(segmentPath(this.#request.directory, base) + LOG_SUFFIX)
       if (stat?.bytes !== summary.bytes) continue
       const segment = Segment.fromSummary(summary)

@@ -175,6 +175,7 @@ async function recoverOne(
   }
   const identity = { ...parsed, topicId }
   const state = new LogState(context, identity, config, { ...recovered, isCreated: true })
+  state.startMarks = recovered.startMarks
   state.producers = recovered.producers
   state.producers.highWatermarkMoved(state.highWatermark)
   state.producers.expire(env.clock.nowMs(), config.producerIdExpirationMs)
@@ -203,7 +204,8 @@ async function checkpointRecovered(
 ): Promise<void> {
   const { env } = state.context
   state.isCheckpointDurable = false
-  if (JSON.stringify(found) === JSON.stringify(checkpointOf(state))) {
+  const isCurrent = JSON.stringify(found) === JSON.stringify(checkpointOf(state))
+  if (isCurrent && state.startMarks.length === 0) {
     // The checkpoint is complete, and was durable before its log was written.
     state.isCheckpointDurable = true
     await env.disk.syncDir(state.directory)
