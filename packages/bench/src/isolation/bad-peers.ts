@@ -142,7 +142,10 @@ export class BadPeers {
     const senders = new Map<Socket, Buffer>()
     for (let i = 0; i < connectionCount; i++) {
       const partition = i % BUSY_PARTITIONS
-      const request = floodRequest({ topic, partition, acks: -1, nowMs, ...records }, content)
+      const request = floodRequest(
+        { topic, partitions: [partition], acks: -1, nowMs, ...records },
+        content,
+      )
       const frames = new FrameSplitter()
       const socket = await this.#connect(chunk => {
         let answers = 0
