@@ -17,6 +17,7 @@ import { MetadataImage } from './image.ts'
 import { InternalTopics } from './internal-topics.ts'
 import { IsrControl } from './isr-control.ts'
 import { MetadataMemory } from './metadata-memory.ts'
+import { PartitionMemory } from './partition-memory.ts'
 import { PartitionSweeps } from './partition-sweep.ts'
 import { ProducerIdControl } from './producer-id-control.ts'
 import { QuotaControl } from './quota-control.ts'
@@ -44,6 +45,8 @@ export interface ControllerOptions {
   readonly tokens?: () => TokenOptions
   /** For settings, ACLs, quotas and credentials. Unlimited by default. */
   readonly newMemoryBudget?: () => MemoryBudget
+  /** The same for topics and partitions. */
+  readonly newPartitionBudget?: () => MemoryBudget
 }
 
 export interface LeaderRebalance {
@@ -74,6 +77,7 @@ export class Controller {
   readonly scram: ScramControl
   readonly tokens: TokenControl
   readonly #memory: MetadataMemory
+  readonly #partitionMemory: PartitionMemory
   readonly #sessions: BrokerSessions
   readonly #sweeps: PartitionSweeps
   readonly #internalTopics: InternalTopics
@@ -86,6 +90,7 @@ export class Controller {
     const { configRules } = options
     const memory = new MetadataMemory(image, options.newMemoryBudget?.())
     this.#memory = memory
+    this.#partitionMemory = new PartitionMemory(image, options.newPartitionBudget?.())
     this.#sessions = new BrokerSessions({
       sessionTimeoutMs: options.sessionTimeoutMs ?? (() => SESSION_TIMEOUT_MS),
       resetGraceMs: options.resetGraceMs ?? (() => RESET_GRACE_MS),
@@ -98,6 +103,7 @@ export class Controller {
     this.topics = new TopicControl(image, {
       configs: this.configs,
       memory,
+      partitionMemory: this.#partitionMemory,
       defaults: options.topicDefaults,
       newUuid: options.newUuid,
       randomBelow: options.randomBelow,
@@ -171,6 +177,7 @@ export class Controller {
   replay(record: MetadataRecord): void {
     this.topics.replay(record)
     this.#memory.replay(record)
+    this.#partitionMemory.replay(record)
     this.image.replay(record)
     this.brokers.replay(record)
     this.#internalTopics.replay(record)

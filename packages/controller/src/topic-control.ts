@@ -7,6 +7,7 @@ import { ZERO_UUID } from '@weir/core'
 import { CONFIG_RESOURCE_TOPIC, type ConfigControl } from './config-control.ts'
 import type { MetadataImage, TopicImage } from './image.ts'
 import type { MetadataMemory } from './metadata-memory.ts'
+import type { PartitionMemory } from './partition-memory.ts'
 import { placeReplicas } from './placement.ts'
 import { LEADER_RECOVERED, type MetadataRecord, type PartitionRecord } from './records.ts'
 import {
@@ -24,8 +25,10 @@ import {
 } from './requests.ts'
 import { CLUSTER_METADATA_TOPIC, collisionKey, topicNameProblem } from './topic-names.ts'
 
-/** A request for more is refused, to keep the batch of one decision at a reasonable size. */
-/** @limit Topics | New partitions in one request | partitions | The request fails with POLICY_VIOLATION. */
+/**
+ * Keeps the batch of one decision at a reasonable size.
+ * @limit Topics | New partitions in one request | partitions | The request fails with POLICY_VIOLATION.
+ */
 export const MAX_PARTITIONS_PER_REQUEST = 10_000
 const TOO_MANY_PARTITIONS = `Excessively large number of partitions per request. The limit is ${MAX_PARTITIONS_PER_REQUEST.toLocaleString('en-US')}.`
 
@@ -37,6 +40,7 @@ export interface TopicDefaults {
 export interface TopicControlOptions {
   readonly configs: ConfigControl
   readonly memory: MetadataMemory
+  readonly partitionMemory: PartitionMemory
   readonly defaults: () => TopicDefaults
   readonly newUuid: () => string
   /** Returns an integer in [0, limit). */
@@ -118,7 +122,8 @@ export class TopicControl {
         replicationFactor: replicas[0]?.length ?? 0,
       })
     }
-    const lack = this.#options.memory.problemOf(records)
+    const { memory, partitionMemory } = this.#options
+    const lack = memory.problemOf(records) ?? partitionMemory.problemOf(records)
     if (lack !== null)
       return { records: [], response: response.map(({ name }) => notCreated(name, lack)) }
     return { records: validateOnly ? [] : records, response }
@@ -164,6 +169,9 @@ export class TopicControl {
       }
       response.push({ ...(outcome.ok ? NO_ERROR : outcome.error), name })
     }
+    const lack = this.#options.partitionMemory.problemOf(records)
+    if (lack !== null)
+      return { records: [], response: response.map(({ name }) => ({ ...lack, name })) }
     return { records: validateOnly ? [] : records, response }
   }
 

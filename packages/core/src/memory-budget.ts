@@ -14,7 +14,7 @@ export function shortText(text: string, maxChars = 300): string {
   return text.length <= maxChars ? text : Buffer.from(text.slice(0, maxChars)).toString()
 }
 
-/** @limit Kafka protocol | Groups, members, transactional ids, producer ids, share sessions and controller metadata together | % of the heap | Requests are refused as if their own limit was reached. */
+/** @limit Kafka protocol | Topics, groups, members, transactional ids, producer ids, share sessions and controller metadata together | % of the heap | Requests are refused as if their own limit was reached. */
 const ALL_BUDGETS_HEAP_PERCENT = 55
 
 export class MemoryBudget {

@@ -41,6 +41,8 @@ export class ClientShare {
 }
 
 export class ClientShares {
+  /** The memory of unusually long client ids, which each connection holds for itself. */
+  longIdBytes = 0
   readonly #byOwner = new Map<string, Map<string, ClientShare>>()
 
   /** The share of a client, for one more connection, which has to `leave` it. */

@@ -15,6 +15,8 @@ export const SHARE_SESSIONS_HEAP_PERCENT = 5
 export const PRODUCERS_HEAP_PERCENT = 30
 /** @limit Kafka protocol | Estimated memory of settings, ACLs, quotas, SCRAM users and delegation tokens in the active controller: about 500 bytes per setting, and 1 KB for each of the others | % of the heap | Requests that add to them get POLICY_VIOLATION. */
 export const METADATA_HEAP_PERCENT = 20
+/** @limit Topics | Estimated memory of topics in each node, judged by the heap of the active controller: 2.5 KB per topic, 1 KB per partition, and 5 KB per replica on the node | % of the heap | New topics and partitions get POLICY_VIOLATION. Internal topics are still created. */
+export const PARTITIONS_HEAP_PERCENT = 35
 
 export function groupBudgets(env: Env): GroupBudgets {
   return {
@@ -33,6 +35,10 @@ export function shareSessionBudget(env: Env): MemoryBudget {
 
 export function producerBudget(env: Env): MemoryBudget {
   return heapBudget(env, PRODUCERS_HEAP_PERCENT, 'producer ids')
+}
+
+export function partitionBudget(env: Env): MemoryBudget {
+  return heapBudget(env, PARTITIONS_HEAP_PERCENT, 'topics and partitions')
 }
 
 export function metadataBudget(env: Env): MemoryBudget {

@@ -4,7 +4,7 @@
 import type { ControllerOptions } from '@weir/controller'
 import type { Env } from '@weir/core'
 import { settingRules } from '@weir/settings'
-import { metadataBudget } from '../limits/heap-shares.ts'
+import { metadataBudget, partitionBudget } from '../limits/heap-shares.ts'
 import type { NodeSettings } from '../metadata/node-settings.ts'
 
 /** `settings` is called later only: the node's settings are made with the controller's metadata. */
@@ -24,6 +24,7 @@ export function controllerOptions(
     }),
     configRules: settingRules(() => settings().current),
     newMemoryBudget: () => metadataBudget(env),
+    newPartitionBudget: () => partitionBudget(env),
     sessionTimeoutMs: () => settings().get('broker.session.timeout.ms'),
     tokens: () => ({
       secretKey: settings().get('delegation.token.secret.key'),

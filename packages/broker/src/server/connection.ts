@@ -5,11 +5,11 @@
 // a request cannot start, the connection reads only a little further. A peer that does not read its
 // responses is not read from either.
 
-import { NetError, type Socket } from '@weir/core'
+import { NetError, type Socket, shortText } from '@weir/core'
 import type { ErrorName } from '@weir/protocol'
 import type { ClientShare } from '../limits/client-share.ts'
 import { ClientPause } from './client-pause.ts'
-import { ClientShareBinding } from './client-share-binding.ts'
+import { ClientShareBinding, TOO_MANY_LONG_IDS } from './client-share-binding.ts'
 import { ClientUsage } from './client-usage.ts'
 import type { ConnectionHost } from './connection-host.ts'
 import { ConnectionInput, type Frame, type InputOwner, keepable } from './connection-input.ts'
@@ -155,8 +155,8 @@ export class Connection implements AnswerSink, LoginConnection, InputOwner {
   }
 
   setClientSoftware(name: string, version: string): void {
-    this.clientSoftwareName = name
-    this.clientSoftwareVersion = version
+    this.clientSoftwareName = shortText(name)
+    this.clientSoftwareVersion = shortText(version)
   }
 
   onError(error: ErrorName, topic: string | null, message: string | null): void {
@@ -372,6 +372,10 @@ export class Connection implements AnswerSink, LoginConnection, InputOwner {
       return
     }
     const { request } = outcome
+    if (!this.#seat.admits(request)) {
+      this.fail(TOO_MANY_LONG_IDS)
+      return
+    }
     this.#input.passTo(request, frame)
     this.#seat.take(request, this.#input.heldBytes)
     this.#inFlight.push(request)

@@ -17,6 +17,9 @@ import type { ListenerInfo } from './request-context.ts'
  */
 const CLIENT_SHARE = 0.75
 const NODE_SHARE = 0.85
+/** @limit Kafka protocol | Estimated memory of open connections, at 4 KB each. Connections may also use 75% of the process's open files | % of the heap | An idle connection of the address with the most connections is closed, or the new one is refused. */
+const CONNECTIONS_HEAP_PERCENT = 15
+const CONNECTION_BYTES = 4_000
 
 export class NodeServers {
   readonly #servers: BrokerServer[] = []
@@ -46,7 +49,10 @@ export class NodeServers {
     const { kind } = parts.info
     const isOfNodes = this.#isOfNodes(parts.info)
     const { maxOpen = Number.POSITIVE_INFINITY } = this.#env.net
-    const openLimit = Math.floor(maxOpen * (isOfNodes ? NODE_SHARE : CLIENT_SHARE))
+    const heapBytes = this.#env.heap?.limitBytes ?? Number.POSITIVE_INFINITY
+    const fitting = (heapBytes * CONNECTIONS_HEAP_PERCENT) / 100 / CONNECTION_BYTES
+    const share = isOfNodes ? NODE_SHARE : CLIENT_SHARE
+    const openLimit = Math.floor(Math.min(maxOpen, fitting / CLIENT_SHARE) * share)
     const elsewhere = (count: (server: BrokerServer) => number) =>
       this.#servers.reduce((sum, each) => (each === server ? sum : sum + count(each)), 0)
     const server: BrokerServer = new BrokerServer({
