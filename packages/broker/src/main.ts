@@ -8,7 +8,6 @@
 import { hostname } from 'node:os'
 import { type Env, errorMessage, hostBeforePort, OperatorError } from '@weir/core'
 import type { BrokerSettings } from '@weir/settings'
-import { answerConsoles } from './http/console.ts'
 import type { BoundListener } from './node/node-listeners.ts'
 import { StartCancelledError, WeirNode } from './node/weir-node.ts'
 import type { SchemaChecks } from './partition/schema-checks.ts'
@@ -74,7 +73,6 @@ export async function runNode({
     process.stderr.write(`weir: ${error.message}\n`)
     process.exit(1)
   }
-  answerConsoles(node, version)
   watcher?.onStarted(node)
   announceReady(node, version)
   if (showsHints && process.stderr.isTTY) {

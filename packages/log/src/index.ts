@@ -36,15 +36,5 @@ export {
 } from './log-types.ts'
 export { Log } from './partition-log/log.ts'
 export { HUGE_BATCH_BYTES } from './partition-log/tail-memory.ts'
-export { type Filter, FilterError, parseFilter } from './search/filter.ts'
-export { type FoundValue, valuesAt } from './search/json-values.ts'
-export {
-  type FoundBytes,
-  type FoundRecord,
-  foundRecord,
-  type SearchInput,
-  type SearchOutput,
-  searchWindow,
-} from './search/search-job.ts'
 export { type LogDirectoryStatus, LogManager, type LogManagerOptions } from './store/log-manager.ts'
 export type { LogMove, MoveRefusal } from './store/log-moves.ts'

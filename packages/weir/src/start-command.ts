@@ -103,8 +103,9 @@ async function startOne(
   for (const warning of warnings) env.log.warn(warning)
   for (const note of notes) env.log.info(note)
   for (const { what, advice } of exposureProblems(settings)) env.log.warn(`${what}. ${advice}`)
-  const [{ runNode }, { HttpEndpoint }, { GatewayHost }] = await Promise.all([
+  const [{ runNode }, { answerConsoles }, { HttpEndpoint }, { GatewayHost }] = await Promise.all([
     import('@weir/broker'),
+    import('@weir/console-api'),
     import('./http/http-endpoint.ts'),
     import('./http/gateway-host.ts'),
   ])
@@ -121,6 +122,7 @@ async function startOne(
     showsHints: !isSupervised(),
     watcher: {
       onStarted: node => {
+        answerConsoles(node, VERSION)
         gateway.onStarted(node)
         http?.onStarted(node)
         onStarted?.(node.nodeId)

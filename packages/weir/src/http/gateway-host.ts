@@ -1,7 +1,8 @@
 // Owns the gateway (schema registry) of a node. Its code is loaded when somebody first needs it, so that
 // it costs neither start time nor memory on nodes where it is not used.
 
-import { type SchemaBook, type SchemaChecks, showSchemas, type WeirNode } from '@weir/broker'
+import type { SchemaChecks, WeirNode } from '@weir/broker'
+import { type SchemaBook, showSchemas } from '@weir/console-api'
 import { OperatorError } from '@weir/core'
 import type { Gateway } from '@weir/gateway'
 import { ListenerAccess } from './listener-access.ts'

@@ -3,10 +3,10 @@
 
 import type { NodeWatcher, WeirNode } from '@weir/broker'
 import { ListenerCertificates, NodePages } from '@weir/broker'
+import { ConsoleSource, consoleSites } from '@weir/console-api'
 import { type Env, errorMessage, type HttpListener, hostBeforePort, isWildcard } from '@weir/core'
 import { NodeProcessProbe, serveHttp } from '@weir/core/node'
 import { type BrokerSettings, hasPasswords, httpListen } from '@weir/settings'
-import { ConsoleSource, consoleSites } from './console-site.ts'
 import type { GatewayHost } from './gateway-host.ts'
 import { GatewayLoader, LASTING } from './gateway-loader.ts'
 import { frontDoorOf, gatewayRule, METRICS_RULE } from './site-rules.ts'

@@ -2,8 +2,9 @@
 
 import crypto from 'node:crypto'
 import { syncBuiltinESMExports } from 'node:module'
-import { consoleOf, WeirNode } from '@weir/broker'
+import { WeirNode } from '@weir/broker'
 import { Cluster, createAcls, createTopics, Producer } from '@weir/client'
+import { consoleOf } from '@weir/console-api'
 import { InlineWorkers, MemoryDisk } from '@weir/core/memory'
 import { createNodeEnv, serveHttp } from '@weir/core/node'
 import { SCRAM_MECHANISM_CODES, saltPassword } from '@weir/security'

@@ -1,7 +1,8 @@
 // The front door of a node, and the rule with which each site stands behind it.
 
 import { hostname } from 'node:os'
-import { consoleOf, type WeirNode } from '@weir/broker'
+import type { WeirNode } from '@weir/broker'
+import { consoleOf } from '@weir/console-api'
 import {
   type Env,
   FrontDoor,
@@ -35,13 +36,6 @@ export function frontDoorOf(env: Env, sources: DoorSources, listenHost: string):
       env.log.background(noted, 'the note of a refused request')
     },
   })
-}
-
-export const CONSOLE_RULE: SiteRule = {
-  hasCookies: true,
-  checksPasswords: () => true,
-  respond: ({ status, error, message, fix }) =>
-    json(status, { error, message, ...(fix === null ? {} : { fix }) }),
 }
 
 export const METRICS_RULE: SiteRule = {

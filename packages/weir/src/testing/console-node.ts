@@ -1,7 +1,8 @@
 // A node in memory with its HTTP listener, for tests of the web console, and calls of its API.
 
 import { hostname } from 'node:os'
-import { answerConsoles, WeirNode } from '@weir/broker'
+import { WeirNode } from '@weir/broker'
+import { answerConsoles } from '@weir/console-api'
 import type { Env } from '@weir/core'
 import { InlineWorkers, MemoryDisk } from '@weir/core/memory'
 import { createNodeEnv } from '@weir/core/node'

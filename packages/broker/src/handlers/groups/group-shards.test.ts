@@ -8,7 +8,7 @@ import {
 } from '@weir/protocol'
 import t from 'tap'
 import { OFFSETS_TOPIC } from '../../coordinator/groups/group-coordinator.ts'
-import { GroupMetrics } from '../../http/group-metrics.ts'
+import { GroupMetrics } from '../../metrics/group-metrics.ts'
 import type { DataPlane } from '../../testing/data-plane.ts'
 import { openGroupPlane } from '../../testing/group-plane.ts'
 import { API_ROWS } from '../api-table.ts'

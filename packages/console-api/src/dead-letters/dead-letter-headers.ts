@@ -1,0 +1,29 @@
+// Reads the headers of dead-letter records and redrive notes from records as the console shows them.
+
+import { type DeadLetterOrigin, deadLetterOrigin, redriveNoteOf } from '@weir/client'
+import type { ShownRecord } from '../records/record-json.ts'
+
+type WithHeaders = Pick<ShownRecord, 'headers'>
+
+export const NO_REASON = 'no reason given'
+
+/** Returns null if the record is no dead-letter record. */
+export function letterOf(record: WithHeaders): DeadLetterOrigin | null {
+  const origin = deadLetterOrigin(rawHeaders(record))
+  return origin === null ? null : { ...origin, reason: origin.reason || NO_REASON }
+}
+
+/** The offsets that a note confirms as sent back, in its own partition. Null for other records. */
+export function redrivenIn(record: WithHeaders): readonly number[] | null {
+  const note = redriveNoteOf(rawHeaders(record))
+  if (note === null) return null
+  return note.isDone ? note.offsets : []
+}
+
+function rawHeaders({ headers }: WithHeaders): { key: string; value: Buffer | null }[] {
+  return headers.map(([key, shown]) => {
+    if (shown === null) return { key, value: null }
+    const { text, base64 = '' } = shown
+    return { key, value: text === undefined ? Buffer.from(base64, 'base64') : Buffer.from(text) }
+  })
+}

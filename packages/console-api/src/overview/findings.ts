@@ -1,0 +1,221 @@
+// Problems that need attention: each finding with its cause, since when, and the next step. Problems that
+// solve themselves within seconds are left out.
+
+import type { Services } from '@weir/broker/inspect'
+import type { PartitionImage, TopicImage } from '@weir/controller'
+import type { SilentNode } from '../call/gather.ts'
+import {
+  type Health,
+  healthOf,
+  isWhole,
+  minInsyncOf,
+  nodeNames,
+} from '../topics/partition-health.ts'
+import type { ClientRow } from './clients.ts'
+import type { Disk, NodePart } from './node-part.ts'
+
+export interface Finding {
+  readonly level: 'bad' | 'warn'
+  readonly text: string
+  readonly sinceMs: number | null
+  readonly fix: string
+  /** The page that shows more. */
+  readonly to: string
+  /** The nodes that are missing. */
+  readonly nodes?: readonly number[]
+}
+
+/** A node that restarts is back sooner. */
+const AWAY_MS = 20_000
+const MAX_DAYS = 7
+const MIN_FREE_SHARE = 0.05
+const HOT_FACTOR = 5
+
+export interface Sick {
+  readonly topic: TopicImage
+  readonly partition: PartitionImage
+  readonly health: Health
+}
+
+/** The partitions of the cluster that are not healthy. The answer only depends on the metadata. */
+export function sickPartitions(services: Services): Sick[] {
+  const sick: Sick[] = []
+  for (const topic of services.metadata.topics) {
+    if (topic.partitions.every(isWhole)) continue
+    const minInsync = minInsyncOf(services, topic)
+    for (const partition of topic.partitions) {
+      const health = healthOf(partition, minInsync)
+      if (health > 0) sick.push({ topic, partition, health })
+    }
+  }
+  return sick
+}
+
+export function partitionFindings(
+  services: Services,
+  sick: readonly Sick[],
+  parts: readonly NodePart[],
+  nowMs: number,
+): Finding[] {
+  const seenMs = lastSeen(parts)
+  const byCause = new Map<string, Sick[]>()
+  for (const each of sick) {
+    const { isr, elr, replicas, leader } = each.partition
+    const missing =
+      leader < 0 ? (isr.length > 0 ? isr : elr) : replicas.filter(id => !isr.includes(id))
+    const key = `${3 - each.health} ${missing.join()}`
+    byCause.set(key, [...(byCause.get(key) ?? []), each])
+  }
+  return [...byCause]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .flatMap(([key, of]) => {
+      const ids = (key.split(' ')[1] ?? '')
+        .split(',')
+        .filter(id => id !== '')
+        .map(Number)
+      return findingOf(services, ids, of, { seenMs, nowMs }) ?? []
+    })
+}
+
+function findingOf(
+  { metadata }: Services,
+  ids: readonly number[],
+  sick: readonly Sick[],
+  { seenMs, nowMs }: { readonly seenMs: ReadonlyMap<number, number>; readonly nowMs: number },
+): Finding | null {
+  const [first] = sick
+  if (first === undefined) return null
+  const { topic, health } = first
+  const where =
+    sick.length === 1
+      ? `${topic.name}/${first.partition.partitionIndex}`
+      : `${sick.length} partitions (${topic.name}${new Set(sick.map(each => each.topic)).size > 1 ? ' and others' : ''})`
+  const names = ids.length === 0 ? 'their nodes' : nodeNames(ids)
+  const isStopped = ids.some(id => !metadata.isActive(id))
+  const times = ids.flatMap(id => seenMs.get(id) ?? [])
+  const sinceMs = isStopped && times.length > 0 ? Math.min(...times) : null
+  const to = `/topics/${encodeURIComponent(topic.name)}?tab=partitions`
+  const be = ids.length === 1 ? 'is' : 'are'
+  if (health === 3) {
+    const text = `${where} cannot be read or written: ${names} ${be} stopped, with the newest records.`
+    return { level: 'bad', text, sinceMs, fix: `Start ${names}.`, to, nodes: ids }
+  }
+  if (sinceMs !== null && nowMs - sinceMs < AWAY_MS) return null
+  const cause = isStopped ? `${names} ${be} stopped or cut off` : `${names} ${be} still catching up`
+  const base = { sinceMs, to, nodes: ids }
+  const fix = isStopped ? `Start ${names}.` : 'Wait; if it stays so, look at the disk of that node.'
+  if (health === 2) {
+    const text = `${where} refuse${sick.length === 1 ? 's' : ''} writes with acks=all for want of copies: ${cause}.`
+    return { ...base, level: 'bad', text, fix }
+  }
+  const has = sick.length === 1 ? 'has' : 'have'
+  const text = `${where} ${has} fewer copies than asked for: ${cause}.`
+  return { ...base, level: 'warn', text, fix }
+}
+
+export function lastSeen(parts: readonly NodePart[]): Map<number, number> {
+  const seen = new Map<number, number>()
+  for (const { lastSeenMs } of parts) {
+    for (const [id, ms] of Object.entries(lastSeenMs)) {
+      seen.set(Number(id), Math.max(seen.get(Number(id)) ?? 0, Math.round(ms)))
+    }
+  }
+  return seen
+}
+
+/** Nodes that do not answer. */
+export function nodeFindings(
+  { metadata }: Services,
+  silent: readonly SilentNode[],
+  seenMs: ReadonlyMap<number, number>,
+): Finding[] {
+  return silent.map(({ nodeId, reason }) => {
+    const isActive = metadata.isActive(nodeId)
+    const text = isActive
+      ? `Node ${nodeId} takes part in the cluster but does not answer this one: ${reason}.`
+      : `Node ${nodeId} is away: it is stopped, or does not reach the controller.`
+    const fix = isActive ? 'Look at its log and at the network.' : `Start node ${nodeId}.`
+    return { level: 'bad', text, sinceMs: seenMs.get(nodeId) ?? null, fix, to: '/nodes' }
+  })
+}
+
+export function daysLeft({ freeBytes, growthBytesPerDay }: Disk): number {
+  return growthBytesPerDay <= 0 ? Number.POSITIVE_INFINITY : freeBytes / growthBytesPerDay
+}
+
+export function diskFindings(parts: readonly NodePart[]): Finding[] {
+  return parts.flatMap(({ nodeId, disks }) =>
+    disks.flatMap((disk): Finding | [] => {
+      const { path, isOnline, failure, freeBytes, totalBytes } = disk
+      const where = `${path} on node ${nodeId}`
+      const base = { sinceMs: null, to: '/nodes' }
+      if (!isOnline) {
+        const text = `The data directory ${where} is out of use: ${failure ?? 'it has failed'}.`
+        return {
+          ...base,
+          level: 'bad',
+          text,
+          fix: 'Mend or replace the disk, then restart the node.',
+        }
+      }
+      const days = daysLeft(disk)
+      const fix = 'Shorten the retention of large topics, or add space.'
+      if (totalBytes > 0 && freeBytes / totalBytes < MIN_FREE_SHARE) {
+        const percent = Math.floor((1 - freeBytes / totalBytes) * 100)
+        return { ...base, level: 'bad', text: `The disk of ${where} is ${percent} % full.`, fix }
+      }
+      // Without a size nothing is known of it.
+      if (days > MAX_DAYS || totalBytes === 0) return []
+      const when = days < 1 ? 'within a day' : `in about ${Math.round(days)} days`
+      return {
+        ...base,
+        level: 'warn',
+        text: `The disk of ${where} is full ${when} at today's pace.`,
+        fix,
+      }
+    }),
+  )
+}
+
+const MIN_ERRORS = 5
+const RECENT_MS = 10 * 60_000
+const MAX_CLIENTS = 5
+
+/** Clients that fail again and again. One mistake is no finding. */
+export function clientFindings(clients: readonly ClientRow[], nowMs: number): Finding[] {
+  return clients
+    .flatMap(({ clientId, host, errors }) =>
+      errors.map(error => ({ name: clientId === '' ? host : clientId, clientId, ...error })),
+    )
+    .filter(({ count, lastMs }) => count >= MIN_ERRORS && nowMs - lastMs < RECENT_MS)
+    .sort((a, b) => b.count - a.count)
+    .slice(0, MAX_CLIENTS)
+    .map(({ name, clientId, count, topic, message, firstMs }) => ({
+      level: 'warn',
+      text: `Client ${name} was refused ${count} times${topic === null ? '' : ` on ${topic}`}: ${message.replace(/\.$/, '')}.`,
+      sinceMs: firstMs,
+      fix: 'Look at what it sends, or at the settings of the topic.',
+      to: `/clients?q=${encodeURIComponent(clientId)}`,
+    }))
+}
+
+export function loadFindings(parts: readonly NodePart[]): Finding[] {
+  const byTopic = new Map<string, NodePart['loads'][number][]>()
+  for (const load of parts.flatMap(part => part.loads)) {
+    byTopic.set(load.topic, [...(byTopic.get(load.topic) ?? []), load])
+  }
+  return [...byTopic].flatMap(([topic, loads]): Finding | [] => {
+    const [hottest, ...others] = loads.toSorted((a, b) => b.bytes - a.bytes)
+    if (hottest === undefined || others.length < 2) return []
+    const mean = others.reduce((sum, { bytes }) => sum + bytes, 0) / others.length
+    if (hottest.bytes < HOT_FACTOR * Math.max(1, mean)) return []
+    const times = mean < 1 ? 'nearly all' : `${Math.round(hottest.bytes / mean)} times`
+    return {
+      level: 'warn',
+      text: `${topic}/${hottest.partition} gets ${times} the load of the other partitions.`,
+      sinceMs: null,
+      fix: 'Most records have the same key, or few do: choose a key with more values.',
+      to: `/topics/${encodeURIComponent(topic)}?tab=partitions`,
+    }
+  })
+}

@@ -1,0 +1,40 @@
+// GET me: the user, the cluster, and what the console may show to this user.
+
+import type { HttpResponse } from '@weir/core'
+import { CLUSTER_NAME } from '@weir/security'
+import { type ApiCall, json } from '../call/api-call.ts'
+import { visibleTopics } from '../topics/topics.ts'
+import { FEATURES } from './features.ts'
+
+export async function me(call: ApiCall): Promise<HttpResponse> {
+  const { services, state, user } = call
+  const { metadata, settings, nodeId, clusterId } = services
+  const endpoint = metadata.brokers.get(nodeId)?.endpoints[0]
+  return json({
+    user: user.principal.name,
+    mayChange: call.whyReadOnly === null,
+    whyReadOnly: call.whyReadOnly,
+    isLoggedIn: user.csrfToken !== null,
+    csrfToken: user.csrfToken,
+    isReadOnly: settings.get('weir.console.mode') !== 'full',
+    login: state.passwords.isUsed ? 'password' : 'code',
+    cluster: { id: clusterId, label: settings.get('weir.console.label') },
+    nodeId,
+    nodes: metadata.brokers.size,
+    topics: user.mayRead ? visibleTopics(call).name.length : 0,
+    address: endpoint === undefined ? null : `${endpoint.host}:${endpoint.port}`,
+    nowMs: call.nowMs,
+    features: FEATURES.filter(each => each !== 'schemas' || state.schemas !== null),
+    createTopic: call.lack('CREATE', 'CLUSTER', CLUSTER_NAME),
+  })
+}
+
+/** For `weir console`: where the console is, with a code that logs in once where nobody has a password. */
+export async function newCode({ services, state }: ApiCall): Promise<HttpResponse> {
+  const isSecure = services.settings.get('weir.http.security.protocol') === 'SSL'
+  return json({
+    listen: services.settings.get('weir.http.listen'),
+    scheme: isSecure ? 'https' : 'http',
+    code: state.passwords.isUsed ? null : state.sessions.newCode(),
+  })
+}

@@ -1,0 +1,175 @@
+// GET topics/T/records: the newest records, or those that match `where`, as a stream of JSON lines:
+// {"hits":[…]}, {"progress":{…}}, both with the place to go on from, and {"end":{…}} last. With format=jsonl or csv
+// it is an export.
+
+import { type HttpResponse, ownTurn } from '@weir/core'
+import { FilterError, parseFilter } from '@weir/filter'
+import { type ApiCall, json } from '../call/api-call.ts'
+import { ApiError } from '../call/api-error.ts'
+import { bodyOf, invalid, queryNumber, wholeNumber } from '../call/input.ts'
+import { bytesToRead, withSchemas } from '../schemas/schemas.ts'
+import { topicOf } from '../topics/topic.ts'
+import {
+  CSV_HEAD,
+  checkWhole,
+  csvLine,
+  jsonLine,
+  maxExportedBytes,
+  type ShownRecord,
+} from './record-json.ts'
+import { type SearchOptions, type SearchPiece, searchRecords } from './record-search.ts'
+import { copyHere, type SliceRequest, searchSlice } from './search-slice.ts'
+
+const DEFAULT_LIMIT = 100
+const MAX_LIMIT = 1_000
+/** @limit Console | Export | records | The export has the newest records. */
+export const MAX_EXPORTED = 1_000_000
+const SHOWN_BYTES = 1_000
+const SENT_CHARS = 128 * 1024
+
+const EXPORTS = {
+  jsonl: { contentType: 'application/x-ndjson', head: '', line: jsonLine },
+  csv: { contentType: 'text/csv; charset=utf-8', head: CSV_HEAD, line: csvLine },
+} as const
+
+export async function findRecords(call: ApiCall): Promise<HttpResponse> {
+  const { name, partitions } = topicOf(call)
+  call.need('READ', 'TOPIC', name)
+  const format = call.query.get('format')
+  if (format !== undefined && format !== 'jsonl' && format !== 'csv') {
+    throw invalid("'format' is jsonl or csv")
+  }
+  const filter = call.query.get('where') ?? ''
+  checkFilter(filter)
+  const partition = queryNumber(call, 'partition')
+  if (partition !== null && partitions[partition] === undefined) {
+    throw new ApiError(404, 'UNKNOWN_PARTITION', `${name} has no partition ${partition}`)
+  }
+  const [preset, maxLimit] =
+    format === undefined ? [DEFAULT_LIMIT, MAX_LIMIT] : [MAX_EXPORTED, MAX_EXPORTED]
+  const options: SearchOptions = {
+    topic: name,
+    partitions: partition === null ? partitions.map(each => each.partitionIndex) : [partition],
+    filter,
+    fromMs: queryNumber(call, 'from'),
+    beforeMs: queryNumber(call, 'to'),
+    before: offsetsIn(call.query.get('before')),
+    after: offsetsIn(call.query.get('after')),
+    limit: Math.max(1, Math.min(queryNumber(call, 'limit') ?? preset, maxLimit)),
+    maxValueBytes:
+      format === undefined ? bytesToRead(call, SHOWN_BYTES) : maxExportedBytes(call.services.env),
+  }
+  if (format !== undefined) checkReadable(call, options)
+  const pieces = inTurn(call, options)
+  if (format === undefined) {
+    return { status: 200, contentType: 'application/x-ndjson', body: asLines(call, name, pieces) }
+  }
+  const { contentType, head } = EXPORTS[format]
+  return {
+    status: 200,
+    contentType,
+    headers: { 'content-disposition': `attachment; filename="${name}.${format}"` },
+    body: (async function* () {
+      yield head
+      for await (const piece of pieces) {
+        if (piece.kind === 'hits') {
+          for (const hit of piece.hits) checkWhole(hit, options.maxValueBytes)
+          yield* exported(call, name, format, piece.hits)
+        }
+        const [missing] = piece.kind === 'end' ? piece.end.skipped : []
+        // A file without them must not look like a whole one.
+        if (missing !== undefined) throw new ApiError(503, 'NOT_READABLE', missing.reason)
+      }
+    })(),
+  }
+}
+
+async function* exported(
+  call: ApiCall,
+  topic: string,
+  format: keyof typeof EXPORTS,
+  hits: readonly ShownRecord[],
+): AsyncGenerator<string> {
+  const { clock } = call.services.env
+  let text = ''
+  for (const hit of hits) {
+    // People read CSV; the lines of JSON have the exact bytes. Decoded data may be far larger, so it is made singly.
+    const [record = hit] = format === 'csv' ? await withSchemas(call, topic, [hit]) : []
+    for (const piece of EXPORTS[format].line(record)) {
+      text += piece
+      if (text.length < SENT_CHARS) continue
+      yield text
+      text = ''
+      await ownTurn(clock)
+    }
+  }
+  yield text
+}
+
+/** An export that would lack records is refused before it begins. */
+function checkReadable({ services }: ApiCall, { topic, partitions }: SearchOptions): void {
+  const isReadable = (partition: number) =>
+    copyHere(services, topic, partition) !== null ||
+    (services.metadata.partition(topic, partition)?.leader ?? -1) >= 0
+  const missing = partitions.filter(partition => !isReadable(partition))
+  if (missing.length === 0) return
+  const message = `no node with the records of ${topic}/${missing.join(', ')} runs`
+  throw new ApiError(503, 'NO_LEADER', message, 'start it, or export one of the other partitions')
+}
+
+/** A search that has to look into the log waits until no more than one other runs. */
+async function* inTurn(call: ApiCall, options: SearchOptions): AsyncGenerator<SearchPiece> {
+  if (options.filter === '') {
+    yield* searchRecords(call, options)
+    return
+  }
+  const { searches } = call.state
+  if (!(await searches.enter(call.signal))) return
+  try {
+    yield* searchRecords(call, options)
+  } finally {
+    searches.leave()
+  }
+}
+
+async function* asLines(
+  call: ApiCall,
+  topic: string,
+  pieces: AsyncIterable<SearchPiece>,
+): AsyncGenerator<string> {
+  for await (const piece of pieces) {
+    const { kind, ...content } = piece
+    const shown =
+      piece.kind === 'hits'
+        ? { ...content, hits: await withSchemas(call, topic, piece.hits, SHOWN_BYTES) }
+        : content
+    yield `${JSON.stringify(shown)}\n`
+  }
+}
+
+function checkFilter(filter: string): void {
+  try {
+    parseFilter(filter)
+  } catch (error) {
+    if (!(error instanceof FilterError)) throw error
+    throw new ApiError(400, 'INVALID_FILTER', error.message)
+  }
+}
+
+/** `0:1200,1:7`: offsets by partition. */
+function offsetsIn(text: string | undefined): Map<number, number> {
+  const pairs = (text ?? '').split(',').filter(each => each !== '')
+  return new Map(
+    pairs.map(pair => {
+      const [partition, offset] = pair.split(':', 2)
+      return [wholeNumber(partition, 'partition'), wholeNumber(offset, 'offset')]
+    }),
+  )
+}
+
+/** Another node searches in the partitions of this one. */
+export async function searchHere(call: ApiCall): Promise<HttpResponse> {
+  const request = (await bodyOf(call)) as unknown as SliceRequest
+  call.need('READ', 'TOPIC', request.topic)
+  return json(await searchSlice(call, request))
+}

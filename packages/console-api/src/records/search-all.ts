@@ -1,0 +1,56 @@
+// GET search?q=TEXT: records of the last hour with the text, in all topics that the user may read. For a
+// trace id, or a key of which one does not know the topic.
+
+import { isInternalTopic } from '@weir/controller'
+import type { HttpResponse } from '@weir/core'
+import { type ApiCall, json } from '../call/api-call.ts'
+import { invalid } from '../call/input.ts'
+import { CHANGES_TOPIC } from '../changes/changes.ts'
+import { withSchemas } from '../schemas/schemas.ts'
+import { search } from '../timeline/record-timeline.ts'
+import type { ShownRecord } from './record-json.ts'
+
+const HOUR_MS = 3_600_000
+const PATIENCE_MS = 4_000
+const MAX_FOUND = 200
+const PER_TOPIC = 20
+const SHOWN_BYTES = 1_000
+
+export async function searchAll(call: ApiCall): Promise<HttpResponse> {
+  const text = (call.query.get('q') ?? '').trim()
+  if (text === '') throw invalid("'q' is the text to look for")
+  const { services, state, signal } = call
+  const fromMs = call.nowMs - HOUR_MS
+  const topics = [...services.metadata.topics]
+    .map(({ name }) => name)
+    .filter(name => !isInternalTopic(name) && name !== CHANGES_TOPIC)
+    .filter(name => call.sees('READ', 'TOPIC', name) && isRecent(call, name, fromMs))
+  const endMs = services.env.clock.monotonicMs() + PATIENCE_MS
+  const records: (ShownRecord & { readonly topic: string })[] = []
+  let searchedTopics = 0
+  if (!(await state.searches.enter(signal))) return json({})
+  try {
+    const filter = `"${text.replace(/["\\]/g, '\\$&')}"`
+    for (const topic of topics) {
+      const isLate = services.env.clock.monotonicMs() > endMs
+      if (isLate || signal.aborted || records.length >= MAX_FOUND) break
+      const found = await search(call, topic, { filter, fromMs, limit: PER_TOPIC })
+      const shown = await withSchemas(call, topic, found, SHOWN_BYTES)
+      records.push(...shown.map(record => ({ topic, ...record })))
+      searchedTopics++
+    }
+  } finally {
+    state.searches.leave()
+  }
+  records.sort((a, b) => a.timeMs - b.timeMs)
+  return json({ records, searchedTopics, topics: topics.length })
+}
+
+/** False only if this node knows that nothing came in. */
+function isRecent({ services, nowMs }: ApiCall, topic: string, fromMs: number): boolean {
+  const partitions = services.metadata.topic(topic)?.partitions ?? []
+  return partitions.some(({ partitionIndex }) => {
+    const here = services.replicaManager.getPartition(topic, partitionIndex)
+    return here === undefined || here.log.bytesBetween(fromMs, nowMs) > 0
+  })
+}

@@ -1,0 +1,96 @@
+// GET topics/T: its partitions with their copies and causes, its settings, and what the user may do to it.
+
+import { topicEntries } from '@weir/broker/inspect'
+import { isInternalTopic, type TopicImage } from '@weir/controller'
+import type { HttpResponse } from '@weir/core'
+import { type ApiCall, json } from '../call/api-call.ts'
+import { ApiError } from '../call/api-error.ts'
+import { gather } from '../call/gather.ts'
+import { causeOf, healthOf, minInsyncOf } from './partition-health.ts'
+import { addParts, topicPart } from './topic-parts.ts'
+
+/** The topic that the path names. Throws an ApiError if there is none that the user may see. */
+export function topicOf(call: ApiCall): TopicImage {
+  const name = call.param('topic')
+  const topic = call.services.metadata.topic(name)
+  if (topic !== undefined && call.sees('DESCRIBE', 'TOPIC', name)) return topic
+  throw new ApiError(404, 'UNKNOWN_TOPIC', `there is no topic ${name} that you may see`)
+}
+
+/** For a change that was meant for a topic of this name that is gone. */
+export function otherTopic(name: string): ApiError {
+  return new ApiError(
+    409,
+    'OTHER_TOPIC',
+    `${name} was deleted, and what is there now is another topic`,
+  )
+}
+
+interface PartitionPart {
+  readonly start: string
+  readonly end: string
+  readonly bytes: number
+  readonly oldestMs: number
+}
+
+interface TopicDetails {
+  readonly partitions: Record<number, PartitionPart>
+  readonly sums: ReturnType<typeof addParts>
+}
+
+export async function describeTopic(call: ApiCall): Promise<HttpResponse> {
+  const topic = topicOf(call)
+  const { services } = call
+  const { name } = topic
+  const { parts, silent } = await gather(call, () => detailsHere(call, topic))
+  if (call.isFromPeer) return json(parts[0])
+  const minInsync = minInsyncOf(services, topic)
+  return json({
+    name,
+    topicId: topic.topicId,
+    isInternal: isInternalTopic(name),
+    ...addParts(parts.map(({ sums }) => sums)),
+    partitions: topic.partitions.map(partition => {
+      const { partitionIndex: index, leader, replicas, isr } = partition
+      const part = parts.find(each => each.partitions[index] !== undefined)?.partitions[index]
+      const health = healthOf(partition, minInsync)
+      return { index, leader, replicas, isr, health, cause: causeOf(services, partition), ...part }
+    }),
+    settings: call.sees('DESCRIBE_CONFIGS', 'TOPIC', name) ? settingsOf(call, name) : null,
+    lacks: {
+      write: isInternalTopic(name)
+        ? 'only the broker writes to internal topics'
+        : call.lack('WRITE', 'TOPIC', name),
+      read: call.sees('READ', 'TOPIC', name) ? null : `needs READ on topic ${name}`,
+      alter: call.lack('ALTER', 'TOPIC', name),
+      alterConfigs: call.lack('ALTER_CONFIGS', 'TOPIC', name),
+      delete: call.lack('DELETE', 'TOPIC', name),
+    },
+    silent,
+  })
+}
+
+async function detailsHere({ services, state }: ApiCall, topic: TopicImage): Promise<TopicDetails> {
+  const partitions: Record<number, PartitionPart> = {}
+  for (const { partitionIndex } of topic.partitions) {
+    const partition = services.replicaManager.getPartition(topic.name, partitionIndex)
+    if (partition?.isLeader !== true) continue
+    const { log } = partition
+    partitions[partitionIndex] = {
+      start: String(log.logStartOffset),
+      end: String(await partition.consumerEndOffset()),
+      bytes: log.sizeInBytes,
+      oldestMs: log.firstTimestamp,
+    }
+  }
+  return { partitions, sums: topicPart(services, state, topic) }
+}
+
+function settingsOf({ services }: ApiCall, topic: string) {
+  return topicEntries(services, topic).map(entry => ({
+    name: entry.name,
+    value: entry.value,
+    isDefault: entry.source !== 'dynamic-topic',
+    doc: entry.documentation,
+  }))
+}
