@@ -46,6 +46,8 @@ const ALLOWED = {
     'groups',
     'client',
     'broker',
+    'gateway',
+    'schemas',
   ],
   // The pages of the web console speak only HTTP.
   console: [],

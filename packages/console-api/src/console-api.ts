@@ -9,14 +9,16 @@ import {
   scaledToHeap,
   textOfBody,
 } from '@weir/core'
-import { ApiCall, json } from './call/api-call.ts'
+import type { Registry } from '@weir/gateway/inspect'
+import { ApiCall, json, NO_REQUEST, type RecordReading } from './call/api-call.ts'
 import { ApiError, apiErrorOf } from './call/api-error.ts'
-import { ConsoleState } from './call/console-state.ts'
+import type { Route } from './call/events.ts'
 import { fieldsOf, optionalText } from './call/input.ts'
+import { SearchSlots } from './call/search-slots.ts'
 import { noteChange } from './changes/changes.ts'
-import { AccessCheck, type Asker, COOKIE } from './login/access-check.ts'
-import { route } from './routes.ts'
-import type { SchemaBook } from './schemas/schemas.ts'
+import { AccessCheck, COOKIE } from './login/access-check.ts'
+import { createRouter } from './routes.ts'
+import { lazySchemaBook } from './schemas/schemas.ts'
 
 const PREFIX = '/api/'
 /** @limit Console | Body of a login request | bytes | The request is refused with status 413. */
@@ -32,20 +34,33 @@ const LOGIN_LIMITS: BodyLimits = { maxBytes: MAX_LOGIN_BYTES, json: { maxValues:
 const RECORDS_PATH = /^topics\/[^/]+\/records$/
 const NOTED_PATH_CHARS = 200
 
+export interface ConsoleOptions {
+  readonly version: string
+  /** Loads the schema registry of the node, if that has not happened yet. */
+  readonly openRegistry: () => Promise<Registry>
+}
+
 export class ConsoleApi {
   readonly #services: Services
-  readonly #state: ConsoleState
+  readonly #reading: RecordReading
   readonly #access: AccessCheck
+  readonly #route: Route
 
-  constructor(services: Services, version: string, schemas: SchemaBook | null) {
+  constructor(services: Services, { version, openRegistry }: ConsoleOptions) {
+    const openBook = lazySchemaBook(services.env, openRegistry)
     this.#services = services
-    this.#state = new ConsoleState(services, version, schemas)
-    this.#access = new AccessCheck(services, this.#state)
+    this.#reading = {
+      searches: new SearchSlots(services.env.clock),
+      timestamps: new Map(),
+      decode: async (...question) => await (await openBook()).decode(...question),
+    }
+    this.#access = new AccessCheck(services)
+    this.#route = createRouter({ services, access: this.#access, version, openBook })
   }
 
   /** Logs in once, as the operator. Without effect where there are users, who have passwords. */
   addCode(code: string): void {
-    if (!this.#state.passwords.isUsed) this.#state.sessions.addCode(code)
+    if (!this.#access.passwords.isUsed) this.#access.sessions.addCode(code)
   }
 
   /** Never rejects. */
@@ -59,7 +74,7 @@ export class ConsoleApi {
       const asker = await this.#access.asker(request)
       const call = new ApiCall({
         services: this.#services,
-        state: this.#state,
+        reading: this.#reading,
         user: {
           principal: asker.principal,
           isCurrent: asker.isCurrent,
@@ -76,7 +91,7 @@ export class ConsoleApi {
         signal: request.signal,
         isFromPeer: false,
       })
-      return await route(call)
+      return await this.#route(call)
     } catch (error) {
       return this.#failure(error)
     }
@@ -101,7 +116,7 @@ export class ConsoleApi {
   async noteRefusal({ method, path, remoteAddress }: HttpRequest, reason: string): Promise<void> {
     const call = new ApiCall({
       services: this.#services,
-      state: this.#state,
+      reading: this.#reading,
       user: {
         principal: ANONYMOUS,
         isCurrent: () => true,
@@ -110,12 +125,8 @@ export class ConsoleApi {
         mayChange: false,
         csrfToken: null,
       },
-      method,
-      path,
-      query: new Map(),
-      body: async () => ({}),
+      ...NO_REQUEST,
       signal: new AbortController().signal,
-      isFromPeer: false,
     })
     call.note(
       `requested ${method} ${path.slice(0, NOTED_PATH_CHARS)} from a page of another origin`,
@@ -130,7 +141,7 @@ export class ConsoleApi {
     try {
       const call = new ApiCall({
         services: this.#services,
-        state: this.#state,
+        reading: this.#reading,
         user: {
           principal: { type, name },
           isCurrent: () => true,
@@ -146,7 +157,7 @@ export class ConsoleApi {
         signal: new AbortController().signal,
         isFromPeer: true,
       })
-      return asPeerResponse(await route(call))
+      return asPeerResponse(await this.#route(call))
     } catch (error) {
       return asPeerResponse(this.#failure(error))
     }
@@ -156,7 +167,7 @@ export class ConsoleApi {
   async #session(request: HttpRequest): Promise<HttpResponse> {
     if (request.method === 'DELETE') {
       const { session } = await this.#access.asker(request)
-      if (session !== null) this.#state.sessions.end(session.id)
+      if (session !== null) this.#access.sessions.end(session.id)
       return { ...json({}), headers: { 'set-cookie': this.#cookie('', 0) } }
     }
     if (request.method !== 'POST') throw new ApiError(405, 'METHOD', 'POST and DELETE only')
@@ -173,7 +184,7 @@ export class ConsoleApi {
     // Whoever was logged in before does not matter.
     headers.delete('cookie')
     headers.delete('authorization')
-    const asker: Asker = await this.#access.asker({ ...request, headers })
+    const asker = await this.#access.asker({ ...request, headers })
     if (!asker.isLoggedIn) this.#access.checkMayLogIn(request)
   }
 
@@ -181,16 +192,16 @@ export class ConsoleApi {
     const fields = fieldsOf(body, 'the body')
     const code = optionalText(fields, 'code')
     if (code !== null) {
-      const session = this.#state.sessions.useCode(code)
+      const session = this.#access.sessions.useCode(code)
       if (session !== null) return session
       const fix = "'weir console' opens the console with a new one"
       throw new ApiError(401, 'WRONG_CODE', 'the code was used already, or is too old', fix)
     }
     const user = optionalText(fields, 'user') ?? ''
     const password = optionalText(fields, 'password') ?? ''
-    const known = await this.#state.passwords.check(user, password)
+    const known = await this.#access.passwords.check(user, password)
     if (known === null) throw new ApiError(401, 'WRONG_PASSWORD', 'wrong user or password')
-    return this.#state.sessions.begin(known)
+    return this.#access.sessions.begin(known)
   }
 
   #cookie(value: string, maxAgeSeconds: number | null): string {

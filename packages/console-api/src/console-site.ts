@@ -7,7 +7,6 @@ import { readFile } from 'node:fs/promises'
 import { pipeline, Readable } from 'node:stream'
 import { promisify } from 'node:util'
 import { constants, createGzip, gunzip, gzip } from 'node:zlib'
-import type { WeirNode } from '@weir/broker/inspect'
 import {
   type FrontDoor,
   type HttpRequest,
@@ -16,13 +15,13 @@ import {
   type SiteRule,
   textResponse,
 } from '@weir/core'
-import { consoleOf } from './web-console.ts'
+import type { WebConsole } from './web-console.ts'
 
 const zip = promisify(gzip)
 const unzip = promisify(gunzip)
 
 /** Written by scripts/build-console.mjs: all files, compressed. */
-export interface ConsolePages {
+interface ConsolePages {
   /** The text of the page. */
   readonly html: string
   /** By path: '/console/app-1a2b3c4d.js'. */
@@ -62,31 +61,31 @@ const CONSOLE_RULE: SiteRule = {
   }),
 }
 
+export interface ConsoleSiteOptions {
+  readonly webConsole: WebConsole
+  readonly pagesFile: URL
+  /** The code that logs in once, as the operator. */
+  readonly code: string
+}
+
 /** Shared by all sites. */
 export class ConsoleSource {
-  readonly #pagesFile: URL
-  #node: WeirNode | null = null
+  readonly #options: ConsoleSiteOptions
   #pages: Promise<ConsolePages> | null = null
-  /** Logs in once, as the operator. */
-  readonly code: string
   /** The API is loaded by the first call, and does not know the code before. */
   #isSetUp = false
 
-  constructor(parts: { readonly pagesFile: URL; readonly code: string }) {
-    this.#pagesFile = parts.pagesFile
-    this.code = parts.code
-  }
-
-  onStarted(node: WeirNode): void {
-    if (node.isBroker) this.#node = node
+  constructor(options: ConsoleSiteOptions) {
+    this.#options = options
   }
 
   get isOff(): boolean {
-    return this.#node?.services.settings.get('weir.console.mode') === 'off'
+    return this.#options.webConsole.isOff
   }
 
   async api(request: HttpRequest): Promise<HttpResponse> {
-    if (this.#node === null) {
+    const { webConsole, code } = this.#options
+    if (!webConsole.isReady) {
       const message = 'this node does not serve clients (yet)'
       return {
         status: 503,
@@ -94,14 +93,16 @@ export class ConsoleSource {
         body: JSON.stringify({ error: 'NOT_READY', message }),
       }
     }
-    const api = await consoleOf(this.#node)
-    if (!this.#isSetUp) api.addCode(this.code)
+    const api = await webConsole.api()
+    if (!this.#isSetUp) api.addCode(code)
     this.#isSetUp = true
     return await zipped(request, await api.handle(request))
   }
 
   async pages(): Promise<ConsolePages> {
-    this.#pages ??= readFile(this.#pagesFile, 'utf8').then(text => JSON.parse(text) as ConsolePages)
+    this.#pages ??= readFile(this.#options.pagesFile, 'utf8').then(
+      text => JSON.parse(text) as ConsolePages,
+    )
     try {
       return await this.#pages
     } catch (error) {
@@ -153,7 +154,8 @@ class ConsoleSite implements HttpSite {
 }
 
 /** The pages themselves contain no data, and tell their user why the front door refuses the API. */
-export function consoleSites(source: ConsoleSource, door: FrontDoor): HttpSite[] {
+export function consoleSites(options: ConsoleSiteOptions, door: FrontDoor): HttpSite[] {
+  const source = new ConsoleSource(options)
   const api = (paths: RegExp, limits: Pick<HttpSite, 'maxParallel' | 'waitsForSlot'>) => {
     const serves = (path: string) => paths.test(path)
     return door.guard({ ...limits, serves, handle: request => source.api(request) }, CONSOLE_RULE)

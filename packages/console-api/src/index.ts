@@ -1,3 +1,2 @@
-export { ConsoleSource, consoleSites } from './console-site.ts'
-export type { SchemaBook } from './schemas/schemas.ts'
-export { answerConsoles, consoleOf, showSchemas } from './web-console.ts'
+export { consoleSites } from './console-site.ts'
+export { WebConsole } from './web-console.ts'

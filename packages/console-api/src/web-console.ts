@@ -1,34 +1,41 @@
-// The web console's API of a node, loaded by the first request: a node whose console nobody opens has
-// neither its code nor its state.
+// The web console of one node. Its API is loaded by the first request, from a browser or from another
+// node: a node whose console nobody opens has neither that code nor its state.
 
 import type { WeirNode } from '@weir/broker/inspect'
-import type { ConsoleApi } from './console-api.ts'
-import type { SchemaBook } from './schemas/schemas.ts'
+import { assert } from '@weir/core'
+import type { ConsoleApi, ConsoleOptions } from './console-api.ts'
 
-const versions = new WeakMap<WeirNode, string>()
-const schemaBooks = new WeakMap<WeirNode, SchemaBook>()
-const apis = new WeakMap<WeirNode, Promise<ConsoleApi>>()
+export class WebConsole {
+  readonly #options: ConsoleOptions
+  #node: WeirNode | null = null
+  #api: Promise<ConsoleApi> | null = null
 
-export function consoleOf(node: WeirNode): Promise<ConsoleApi> {
-  let api = apis.get(node)
-  if (api === undefined) {
-    const { services } = node
-    api = import('./console-api.ts').then(({ ConsoleApi }) => {
-      return new ConsoleApi(services, versions.get(node) ?? '', schemaBooks.get(node) ?? null)
-    })
-    apis.set(node, api)
+  constructor(options: ConsoleOptions) {
+    this.#options = options
   }
-  return api
-}
 
-/** Lets the consoles of other nodes ask this one, also if it serves no HTTP itself. */
-export function answerConsoles(node: WeirNode, version: string): void {
-  versions.set(node, version)
-  if (!node.isBroker) return
-  node.services.peers.answer = async request => (await consoleOf(node)).answerPeer(request)
-}
+  /** From now on the consoles of other nodes can call this one, even if it has no HTTP listener. */
+  onStarted(node: WeirNode): void {
+    if (!node.isBroker) return
+    this.#node = node
+    node.services.peers.answer = async request => (await this.api()).answerPeer(request)
+  }
 
-/** For a node that has just started: its part of an answer has data of schemas as JSON, whoever asks for it. */
-export function showSchemas(node: WeirNode, schemas: SchemaBook): void {
-  schemaBooks.set(node, schemas)
+  /** False before the node has started, and on a node without a broker. */
+  get isReady(): boolean {
+    return this.#node !== null
+  }
+
+  get isOff(): boolean {
+    return this.#node?.services.settings.get('weir.console.mode') === 'off'
+  }
+
+  api(): Promise<ConsoleApi> {
+    const node = this.#node
+    assert(node !== null, 'the console is used before it is ready')
+    this.#api ??= import('./console-api.ts').then(
+      ({ ConsoleApi }) => new ConsoleApi(node.services, this.#options),
+    )
+    return this.#api
+  }
 }

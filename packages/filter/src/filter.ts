@@ -217,3 +217,8 @@ function fieldLiterals(field: Extract<Filter, { kind: 'field' }>): readonly stri
 export function isNumber(text: string): boolean {
   return text.trim() !== '' && Number.isFinite(Number(text))
 }
+
+/** Returns the text as a string literal of the filter language. */
+export function quoted(text: string): string {
+  return `"${text.replace(/["\\]/g, '\\$&')}"`
+}

@@ -1,3 +1,3 @@
-export { type Filter, FilterError, literalsOf, parseFilter } from './filter.ts'
+export { type Filter, FilterError, literalsOf, parseFilter, quoted } from './filter.ts'
 export { maskRecord } from './mask.ts'
 export { matches } from './match.ts'

@@ -5,7 +5,6 @@ import { type Address, Cluster } from '@weir/client'
 import type { Env, HttpSite } from '@weir/core'
 import { SubjectRights } from './access/subject-rights.ts'
 import { type UserAccess, Users } from './access/users.ts'
-import { SchemaBook } from './console/schema-book.ts'
 import type { RegistryServices } from './registry/api-call.ts'
 import { examinerOf } from './registry/examiner.ts'
 import { RecordChecks } from './registry/record-checks.ts'
@@ -23,6 +22,12 @@ export interface GatewayOptions {
   readonly isEncrypted?: boolean
 }
 
+export interface Registry {
+  readonly topic: SchemaTopic
+  readonly schemas: RecordSchemas
+  readonly rights: SubjectRights
+}
+
 const CLIENT_ID = 'weir-gateway'
 
 export class Gateway {
@@ -30,7 +35,7 @@ export class Gateway {
   /** For the broker, which asks about the records of topics with schema validation. */
   readonly recordChecks: RecordChecks
   /** For the web console. */
-  readonly schemaBook: SchemaBook
+  readonly registry: Registry
   readonly #topic: SchemaTopic
   readonly #cluster: Cluster
   readonly #users: Users
@@ -56,7 +61,7 @@ export class Gateway {
       version,
     }
     const schemas = new RecordSchemas(env, this.#topic, examiner, rights)
-    this.schemaBook = new SchemaBook(env, this.#topic, schemas, rights)
+    this.registry = { topic: this.#topic, schemas, rights }
     const rest = {
       schemas,
       consumers: this.#consumers,

@@ -103,7 +103,7 @@ async function startOne(
   for (const warning of warnings) env.log.warn(warning)
   for (const note of notes) env.log.info(note)
   for (const { what, advice } of exposureProblems(settings)) env.log.warn(`${what}. ${advice}`)
-  const [{ runNode }, { answerConsoles }, { HttpEndpoint }, { GatewayHost }] = await Promise.all([
+  const [{ runNode }, { WebConsole }, { HttpEndpoint }, { GatewayHost }] = await Promise.all([
     import('@weir/broker'),
     import('@weir/console-api'),
     import('./http/http-endpoint.ts'),
@@ -112,7 +112,14 @@ async function startOne(
   if (stopped.aborted) return 0
   const nodeVersion = process.version
   const gateway = new GatewayHost(VERSION)
-  const http = await HttpEndpoint.start(env, { settings, version: VERSION, nodeVersion, gateway })
+  const webConsole = new WebConsole({ version: VERSION, openRegistry: gateway.openRegistry })
+  const http = await HttpEndpoint.start(env, {
+    settings,
+    version: VERSION,
+    nodeVersion,
+    gateway,
+    webConsole,
+  })
   return await runNode({
     env,
     settings,
@@ -122,7 +129,7 @@ async function startOne(
     showsHints: !isSupervised(),
     watcher: {
       onStarted: node => {
-        answerConsoles(node, VERSION)
+        webConsole.onStarted(node)
         gateway.onStarted(node)
         http?.onStarted(node)
         onStarted?.(node.nodeId)

@@ -38,7 +38,7 @@ export async function listAccess(call: ApiCall): Promise<HttpResponse> {
   const isOn = authorizer.parts !== null
   return json({
     hasAuthorizer: isOn,
-    user: principalOf(call),
+    user: call.viewer.principal,
     superUsers: configs === null ? listed(settings.get('super.users')) : [],
     users: describe === null ? await usersOf(call, configs === null) : [],
     acls: describe === null && isOn ? await aclsOf(call) : [],
@@ -46,8 +46,6 @@ export async function listAccess(call: ApiCall): Promise<HttpResponse> {
     lacks: { users: describe, acls: describe, quotas: configs },
   })
 }
-
-const principalOf = ({ user }: ApiCall) => `${user.principal.type}:${user.principal.name}`
 
 const listed = (text: string) =>
   text
@@ -117,7 +115,7 @@ async function quotasOf(call: ApiCall) {
 
 export async function explainAccess(call: ApiCall): Promise<HttpResponse> {
   const { query } = call
-  const asked = query.get('user') || principalOf(call)
+  const asked = query.get('user') || call.viewer.principal
   const principal = asked.includes(':') ? asked : `User:${asked}`
   const host = query.get('from') || LOOPBACK
   const type = wordIn(RESOURCE_TYPES, query.get('type') || 'topic', 'type')
@@ -125,7 +123,7 @@ export async function explainAccess(call: ApiCall): Promise<HttpResponse> {
   if (name === '') throw invalid(`'name' says which ${type.toLowerCase()}`)
   const operation = operationOf(type, query.get('operation') ?? '')
   const question = { principal, host, operation, type, name }
-  const isOwn = principal === principalOf(call)
+  const isOwn = principal === call.viewer.principal
   if (isOwn && !call.sees('DESCRIBE', 'CLUSTER', CLUSTER_NAME)) {
     const reason = 'to see the rule needs DESCRIBE on the cluster'
     const { parts } = call.services.authorizer

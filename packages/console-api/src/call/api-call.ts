@@ -11,6 +11,7 @@ import {
   type Services,
 } from '@weir/broker/inspect'
 import type { HttpResponse, MemoryClaim } from '@weir/core'
+import type { Viewer } from '@weir/gateway/inspect'
 import {
   type ApiDefinition,
   type Decoded,
@@ -23,11 +24,35 @@ import {
   type Message,
 } from '@weir/protocol'
 import type { AclOperation, ResourceType } from '@weir/security'
-import type { Undo } from '../changes/changes.ts'
+import type { DecodedData } from '../types.ts'
 import { ApiError } from './api-error.ts'
-import type { ConsoleState } from './console-state.ts'
+import type { SearchSlots } from './search-slots.ts'
 
 export const CLIENT_ID = 'weir-console'
+
+/** The journal of the changes that were made through the console. */
+export const CHANGES_TOPIC = '_weir_changes'
+
+/** A call of the API that brings back what was before. */
+export interface Undo {
+  readonly method: string
+  readonly path: string
+  readonly body: unknown
+}
+
+/** What a call of any area needs to read records. All calls of a node share it. */
+export interface RecordReading {
+  readonly searches: SearchSlots
+  /** The timestamps of records, by topic id, partition and offset. */
+  readonly timestamps: Map<string, number>
+  /** Decodes keys and values with their schemas; null for each that names no schema. */
+  decode(
+    viewer: Viewer,
+    topic: string,
+    data: readonly { readonly bytes: Buffer; readonly header: Buffer | null }[],
+    shownChars: number,
+  ): Promise<readonly (DecodedData | null)[]>
+}
 
 export interface ConsoleUser {
   readonly principal: Principal
@@ -44,7 +69,7 @@ export interface ConsoleUser {
 
 export interface ApiCallParts {
   readonly services: Services
-  readonly state: ConsoleState
+  readonly reading: RecordReading
   readonly user: ConsoleUser
   readonly method: string
   readonly path: string
@@ -52,14 +77,23 @@ export interface ApiCallParts {
   readonly body: () => Promise<unknown>
   readonly signal: AbortSignal
   /** Left out for calls that no HTTP request of this node waits for. */
-  readonly memory?: MemoryClaim
+  readonly memory?: MemoryClaim | undefined
   /** Asked by another node, which wants this node's part only. */
   readonly isFromPeer: boolean
 }
 
+/** The parts of a call that the console makes itself. */
+export const NO_REQUEST = {
+  method: 'POST',
+  path: '',
+  query: new Map<string, string>(),
+  body: async () => ({}),
+  isFromPeer: false,
+} as const
+
 export class ApiCall {
   readonly services: Services
-  readonly state: ConsoleState
+  readonly reading: RecordReading
   readonly user: ConsoleUser
   readonly method: string
   readonly path: string
@@ -78,7 +112,7 @@ export class ApiCall {
   constructor(parts: ApiCallParts) {
     this.#parts = parts
     this.services = parts.services
-    this.state = parts.state
+    this.reading = parts.reading
     this.user = parts.user
     this.method = parts.method
     this.path = parts.path
@@ -102,6 +136,11 @@ export class ApiCall {
     return new ApiCall({ ...this.#parts, method: 'GET', path, query, body: async () => ({}) })
   }
 
+  /** Another call with the same user and signal unless `parts` has others, and no share of the memory budget. */
+  derived(parts: Partial<ApiCallParts>): ApiCall {
+    return new ApiCall({ ...this.#parts, ...NO_REQUEST, memory: undefined, ...parts })
+  }
+
   /** Sets this call's share of the memory budget of HTTP, after a wait for room. It ends with the response. */
   async holdMemory(bytes: number): Promise<void> {
     const moreBytes = bytes - this.#heldBytes
@@ -117,6 +156,12 @@ export class ApiCall {
 
   get requester(): Requester {
     return { principal: this.user.principal, connection: this.#connection, apiKey: -1 }
+  }
+
+  /** The user as ACLs name it, such as 'User:ada', and the address of the client. */
+  get viewer(): Viewer {
+    const { principal, host } = this.user
+    return { principal: `${principal.type}:${principal.name}`, address: host }
   }
 
   get nowMs(): number {
@@ -139,8 +184,7 @@ export class ApiCall {
   /** Throws an ApiError that names the missing right. */
   need(operation: AclOperation, type: ResourceType, name: string): void {
     if (this.services.authorizer.allows(this.requester, operation, type, name)) return
-    const resource = type === 'CLUSTER' ? 'the cluster' : `${type.toLowerCase()} ${name}`
-    throw new ApiError(403, 'NOT_ALLOWED', `needs ${operation} on ${resource}`)
+    throw new ApiError(403, 'NOT_ALLOWED', missingRight(operation, type, name))
   }
 
   /** Null if the user may change what the ACLs allow, else why nothing. */
@@ -155,9 +199,7 @@ export class ApiCall {
   lack(operation: AclOperation, type: ResourceType, name: string): string | null {
     const { whyReadOnly } = this
     if (whyReadOnly !== null) return whyReadOnly
-    if (this.sees(operation, type, name)) return null
-    const resource = type === 'CLUSTER' ? 'the cluster' : `${type.toLowerCase()} ${name}`
-    return `needs ${operation} on ${resource}`
+    return this.sees(operation, type, name) ? null : missingRight(operation, type, name)
   }
 
   /** Runs the handler of a Kafka request in the name of the user. Throws what no response can say. */
@@ -209,6 +251,10 @@ export class ApiCall {
   }
 }
 
+function missingRight(operation: AclOperation, type: ResourceType, name: string): string {
+  return `needs ${operation} on ${type === 'CLUSTER' ? 'the cluster' : `${type.toLowerCase()} ${name}`}`
+}
+
 class Answer {
   resolve: (response: unknown) => void = () => undefined
   reject: (error: Error) => void = () => undefined
@@ -245,7 +291,7 @@ export interface JsonResponse extends HttpResponse {
   readonly value: unknown
 }
 
-export function json(value: unknown, status = 200): JsonResponse {
+export function json<T>(value: T, status = 200): JsonResponse {
   let text: string | null = null
   return {
     status,

@@ -9,13 +9,12 @@ const settle = () => new Promise(resolve => setImmediate(resolve))
 t.test('events come once a second at most, and no timer outlives their page', async t => {
   const clock = new ManualClock({ startMs: 0, soon: fn => fn() })
   const left = new AbortController()
-  const state = { watchedCalls: 0, watchedBytes: 0 }
+  const totals = { calls: 0, bytes: 0 }
   const query = new Map([['of', 'topics']])
   const services = { env: { clock, log: null } }
   const user = { isCurrent: () => true }
   const parts = {
     query,
-    state,
     services,
     user,
     signal: left.signal,
@@ -27,14 +26,14 @@ t.test('events come once a second at most, and no timer outlives their page', as
     looks++
     return { status: 200, contentType: 'application/json', body: '', value: { records: looks } }
   }
-  const { body } = await streamEvents(call, route)
+  const { body } = await streamEvents(call, route, totals)
   const told: string[] = []
   const page = (async () => {
     for await (const event of body as AsyncIterable<string>) told.push(event.trim())
   })()
   await settle()
   t.same(told, ['retry: 1000', 'data: {"topics":[{"records":1}]}'])
-  t.equal(state.watchedCalls, 1)
+  t.equal(totals.calls, 1)
   for (let seconds = 0; seconds < 10; seconds++) {
     while (!clock.step((seconds + 1) * 1_000)) await settle()
     await settle()
@@ -45,5 +44,5 @@ t.test('events come once a second at most, and no timer outlives their page', as
   left.abort()
   await page
   t.equal(clock.nextTimerMs(), Number.POSITIVE_INFINITY)
-  t.same(state, { watchedCalls: 0, watchedBytes: 0 })
+  t.same(totals, { calls: 0, bytes: 0 })
 })

@@ -38,7 +38,18 @@ const RETRY_MS = 1_000
 /** Resolves to an event, or to an empty text if nothing has changed. */
 type Look = () => Promise<string>
 
-export async function streamEvents(call: ApiCall, route: Route): Promise<HttpResponse> {
+/** What all event streams of a node watch together. */
+export interface WatchTotals {
+  calls: number
+  /** The JSON of the responses that the streams keep to compare with. */
+  bytes: number
+}
+
+export async function streamEvents(
+  call: ApiCall,
+  route: Route,
+  totals: WatchTotals,
+): Promise<HttpResponse> {
   const paths = (call.query.get('of') ?? '').split(',').filter(path => path !== '')
   if (paths.length === 0 || paths.length > MAX_CALLS) {
     throw invalid(`'of' names 1 to ${MAX_CALLS} calls, with commas between them`)
@@ -48,7 +59,7 @@ export async function streamEvents(call: ApiCall, route: Route): Promise<HttpRes
     contentType: 'text/event-stream',
     // nginx would hold events back to send many at once.
     headers: { 'x-accel-buffering': 'no' },
-    body: events(call, paths, route),
+    body: events(call, paths, route, totals),
   }
 }
 
@@ -56,13 +67,14 @@ async function* events(
   call: ApiCall,
   paths: readonly string[],
   route: Route,
+  totals: WatchTotals,
 ): AsyncGenerator<string> {
-  const { state, signal, services } = call
+  const { signal, services } = call
   const { clock } = services.env
   const endMs = clock.monotonicMs() + MAX_STREAM_MS
   const pauses = new Pauses(clock)
   signal.addEventListener('abort', () => pauses.end())
-  state.watchedCalls += paths.length
+  totals.calls += paths.length
   const sizes = paths.map(() => ({ bytes: 0 }))
   try {
     yield `retry: ${RETRY_MS}\n\n`
@@ -70,7 +82,7 @@ async function* events(
     const looks = [
       beat,
       ...paths.map((path, index) =>
-        lookAt(call.asking(path), { path, pauses, route, size: sizes[index] as Size }),
+        lookAt(call.asking(path), { path, pauses, route, totals, size: sizes[index] as Size }),
       ),
     ]
     const next = (look: Look) => look().then(event => ({ look, event }))
@@ -83,8 +95,8 @@ async function* events(
     }
   } finally {
     pauses.end()
-    state.watchedCalls -= paths.length
-    for (const size of sizes) resize(call, size, 0)
+    totals.calls -= paths.length
+    for (const size of sizes) resize(call, totals, size, 0)
   }
 }
 
@@ -93,14 +105,14 @@ interface Size {
 }
 
 /** Counts a watched response. Throws an ApiError if there is no room for it. */
-function resize({ state, services }: ApiCall, size: Size, bytes: number): void {
+function resize({ services }: ApiCall, totals: WatchTotals, size: Size, bytes: number): void {
   const limit = scaledToHeap(services.env, LEAST_WATCHED_BYTES, MAX_WATCHED_BYTES)
-  const total = state.watchedBytes - size.bytes + bytes
+  const total = totals.bytes - size.bytes + bytes
   if (bytes > SMALL_BYTES && total > limit) {
     const message = `the open console pages watch more than ${limit} bytes`
     throw new ApiError(503, 'BUSY', message, 'close some of them')
   }
-  state.watchedBytes = total
+  totals.bytes = total
   size.bytes = bytes
 }
 
@@ -109,9 +121,10 @@ interface Watched {
   readonly path: string
   readonly pauses: Pauses
   readonly route: Route
+  readonly totals: WatchTotals
 }
 
-function lookAt(call: ApiCall, { path, pauses, route, size }: Watched): Look {
+function lookAt(call: ApiCall, { path, pauses, route, totals, size }: Watched): Look {
   const { clock, log } = call.services.env
   let before: unknown
   let failure = ''
@@ -127,7 +140,7 @@ function lookAt(call: ApiCall, { path, pauses, route, size }: Watched): Look {
       const difference = differenceBetween(before, response.value)
       const event = difference === null ? '' : `data: ${JSON.stringify({ [path]: difference })}\n\n`
       // The first event has the whole response, and a later one may replace all of it.
-      if (!pauses.isEnded) resize(call, size, Math.max(size.bytes, event.length))
+      if (!pauses.isEnded) resize(call, totals, size, Math.max(size.bytes, event.length))
       before = response.value
       failure = ''
       return event
@@ -138,12 +151,12 @@ function lookAt(call: ApiCall, { path, pauses, route, size }: Watched): Look {
       failure = told
       // The next answer is sent as a whole.
       before = undefined
-      resize(call, size, 0)
+      resize(call, totals, size, 0)
       return isNew ? `event: failure\ndata: ${told}\n\n` : ''
     } finally {
       await call.holdMemory(0)
       const tookMs = clock.monotonicMs() - startMs
-      const fairMs = tookMs * PAUSE_FACTOR * call.state.watchedCalls
+      const fairMs = tookMs * PAUSE_FACTOR * totals.calls
       pauseMs =
         pauseMs === 0 ? FIRST_PAUSE_MS : Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, fairMs))
     }

@@ -1,5 +1,6 @@
 // Reads what callers send: fields of JSON bodies and of the query. Each refusal names the field.
 
+import type { TopicImage } from '@weir/controller'
 import type { ApiCall } from './api-call.ts'
 import { ApiError } from './api-error.ts'
 
@@ -44,4 +45,21 @@ export function list(fields: Fields, name: string): readonly unknown[] {
 
 export function invalid(message: string): ApiError {
   return new ApiError(400, 'INVALID_REQUEST', message)
+}
+
+/** The topic that the path names. Throws an ApiError if there is none that the user may see. */
+export function topicOf(call: ApiCall): TopicImage {
+  const name = call.param('topic')
+  const topic = call.services.metadata.topic(name)
+  if (topic !== undefined && call.sees('DESCRIBE', 'TOPIC', name)) return topic
+  throw new ApiError(404, 'UNKNOWN_TOPIC', `there is no topic ${name} that you may see`)
+}
+
+/** For a change that was meant for a topic of this name that is gone. */
+export function otherTopic(name: string): ApiError {
+  return new ApiError(
+    409,
+    'OTHER_TOPIC',
+    `${name} was deleted, and what is there now is another topic`,
+  )
 }

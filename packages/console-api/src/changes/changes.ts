@@ -5,14 +5,13 @@ import { CLUSTER_NODE } from '@weir/broker/inspect'
 import { errorMessage, type HttpResponse } from '@weir/core'
 import { createTopicsApi } from '@weir/protocol'
 import { CLUSTER_NAME } from '@weir/security'
-import { ApiCall, json } from '../call/api-call.ts'
+import { type ApiCall, CHANGES_TOPIC, json, type Undo } from '../call/api-call.ts'
 import { ApiError } from '../call/api-error.ts'
 import { wholeNumber } from '../call/input.ts'
 import { findRecordIn } from '../records/record.ts'
 import { searchRecords } from '../records/record-search.ts'
 import { sendTo } from '../records/send-records.ts'
 
-export const CHANGES_TOPIC = '_weir_changes'
 const KEPT_MS = 7 * 24 * 3_600_000
 const TIMEOUT_MS = 10_000
 const MAX_LISTED = 500
@@ -24,13 +23,6 @@ const UNDOES = 'undoes'
 /** How long nodes may take to learn of a new topic. */
 const NEW_TOPIC_MS = 5_000
 const RETRY_MS = 50
-
-/** A call of the API that brings back what was before. */
-export interface Undo {
-  readonly method: string
-  readonly path: string
-  readonly body: unknown
-}
 
 export interface WaitingReset {
   readonly group: string
@@ -60,17 +52,8 @@ interface Change {
 
 /** The journal belongs to the broker: users read and write it only through this file. */
 function asNode(call: ApiCall): ApiCall {
-  const { user: asker } = call
-  const user = {
-    ...asker,
-    principal: CLUSTER_NODE,
-    mayRead: true,
-    mayChange: true,
-    csrfToken: null,
-  }
-  const { services, state, signal } = call
-  const empty = { method: 'POST', path: '', query: new Map(), isFromPeer: false }
-  return new ApiCall({ services, state, signal, user, ...empty, body: async () => ({}) })
+  const user = { ...call.user, principal: CLUSTER_NODE, mayRead: true, mayChange: true }
+  return call.derived({ user })
 }
 
 /** Never rejects: a change that is done is not undone for want of a journal. */
@@ -150,10 +133,6 @@ async function* changesIn(call: ApiCall, filter: string): AsyncGenerator<ListedC
     topic: CHANGES_TOPIC,
     partitions: [0],
     filter,
-    fromMs: null,
-    beforeMs: null,
-    before: new Map(),
-    after: new Map(),
     limit: MAX_LISTED,
     maxValueBytes: MAX_CHANGE_BYTES,
   })
@@ -211,23 +190,10 @@ export async function undoChange(
   const { undo = null } = JSON.parse(record?.value?.text ?? '{}') as Partial<Change>
   if (undo === null) throw new ApiError(409, 'FINAL', 'this change cannot be undone')
   await checkNewest(call, offset, undo)
-  const { services, state, signal, user } = call
   const { method, path, body } = undo
   const query = new Map([[UNDOES, String(offset)]])
   if (call.isDryRun) query.set('dryRun', '1')
-  return await run(
-    new ApiCall({
-      services,
-      state,
-      signal,
-      user,
-      method,
-      path,
-      query,
-      body: async () => body,
-      isFromPeer: false,
-    }),
-  )
+  return await run(call.derived({ method, path, query, body: async () => body }))
 }
 
 /** Throws an ApiError if something of it was changed again since, which the undo would take back, too. */

@@ -1,8 +1,7 @@
 // How many dead letters queues have that were not sent back, by group and topic. A topic is read again only
 // when something was written to it, or sent back.
 
-import type { ApiCall } from '../call/api-call.ts'
-import { CHANGES_TOPIC } from '../changes/changes.ts'
+import { type ApiCall, CHANGES_TOPIC } from '../call/api-call.ts'
 import { type PositionQuestion, positionsOf } from '../groups/positions.ts'
 import { letterOf } from './dead-letter-headers.ts'
 import { lettersIn } from './dead-letters.ts'
@@ -10,7 +9,10 @@ import { lettersIn } from './dead-letters.ts'
 const GROUP_HEADER = '__dlq.errors.group'
 const MAX_KEPT_TOPICS = 1_000
 
-export interface DeadCounts {
+/** By dead-letter topic. */
+export type DeadCounts = Map<string, TopicCounts>
+
+interface TopicCounts {
   /** Where the topic and the journal ended. */
   readonly ends: string
   /** By `GROUP TOPIC`. */
@@ -20,6 +22,7 @@ export interface DeadCounts {
 /** Null if the user may not read the topic. */
 export async function deadCounts(
   call: ApiCall,
+  kept: DeadCounts,
   topic: string,
 ): Promise<ReadonlyMap<string, number> | null> {
   const partitions = call.services.metadata.topic(topic)?.partitions
@@ -31,7 +34,6 @@ export async function deadCounts(
   questions.push({ topic: CHANGES_TOPIC, partition: 0, offset: null })
   const positions = await positionsOf(call, questions)
   const ends = positions.map(each => (each === null ? '' : `${each.start}:${each.end}`)).join()
-  const { deadCounts: kept } = call.state
   const known = kept.get(topic)
   if (known?.ends === ends) return await known.counts
   if (kept.size >= MAX_KEPT_TOPICS) kept.clear()

@@ -5,7 +5,8 @@ import type { ShownRecord } from '../records/record-json.ts'
 
 type WithHeaders = Pick<ShownRecord, 'headers'>
 
-export const NO_REASON = 'no reason given'
+const NO_REASON = 'no reason given'
+const MAX_REASON = 120
 
 /** Returns null if the record is no dead-letter record. */
 export function letterOf(record: WithHeaders): DeadLetterOrigin | null {
@@ -26,4 +27,10 @@ function rawHeaders({ headers }: WithHeaders): { key: string; value: Buffer | nu
     const { text, base64 = '' } = shown
     return { key, value: text === undefined ? Buffer.from(base64, 'base64') : Buffer.from(text) }
   })
+}
+
+/** Long reasons end in what differs each time. */
+export function shortReason(reason: string): string {
+  const line = (reason || NO_REASON).split('\n', 1)[0] ?? ''
+  return line.length > MAX_REASON ? `${line.slice(0, MAX_REASON)}…` : line
 }

@@ -5,11 +5,12 @@ import type { HttpResponse } from '@weir/core'
 import { OutputLimitError, records } from '@weir/protocol'
 import { type ApiCall, json } from '../call/api-call.ts'
 import { gather } from '../call/gather.ts'
+import { topicOf } from '../call/input.ts'
 import { redrivenOf } from '../changes/changes.ts'
 import type { ShownRecord } from '../records/record-json.ts'
 import { searchRecords } from '../records/record-search.ts'
-import { topicOf } from '../topics/topic.ts'
-import { letterOf, NO_REASON, redrivenIn } from './dead-letter-headers.ts'
+import { letterOf, redrivenIn, shortReason } from './dead-letter-headers.ts'
+import type { Redrives } from './redrives.ts'
 
 /** The records that are looked at in the newest batch of a topic. */
 const MAX_LOOKED_AT = 5
@@ -18,7 +19,6 @@ const MAX_BATCH_BYTES = 1_048_576
 /** The rest is looked at by the next call: what was found is kept. */
 const LOOK_MS = 800
 const MAX_LETTERS = 10_000
-const MAX_REASON = 120
 /** Notes of what was sent back name 100 letters. */
 const READ_BYTES = 2_500
 
@@ -28,8 +28,14 @@ interface LetterTopic {
   readonly newestMs: number
 }
 
-export async function listDeadLetters(call: ApiCall): Promise<HttpResponse> {
-  const { parts, silent } = await gather(call, () => letterTopicsHere(call))
+/** By partition: its end when it was last read, and the time of its newest record if that is a dead-letter record. */
+export type NewestLetters = Map<
+  string,
+  { readonly endOffset: number; readonly newestMs: number | null }
+>
+
+export async function listDeadLetters(call: ApiCall, seen: NewestLetters): Promise<HttpResponse> {
+  const { parts, silent } = await gather(call, () => letterTopicsHere(call, seen))
   if (call.isFromPeer) return json(parts[0])
   const topics = new Map<string, LetterTopic>()
   for (const each of parts.flat()) {
@@ -43,7 +49,7 @@ export async function listDeadLetters(call: ApiCall): Promise<HttpResponse> {
   return json({ topics: [...topics.values()].sort((a, b) => b.newestMs - a.newestMs), silent })
 }
 
-export async function letterTopicsHere(call: ApiCall): Promise<LetterTopic[]> {
+export async function letterTopicsHere(call: ApiCall, seen: NewestLetters): Promise<LetterTopic[]> {
   const { replicaManager, env } = call.services
   const endMs = env.clock.monotonicMs() + LOOK_MS
   const found: LetterTopic[] = []
@@ -52,16 +58,18 @@ export async function letterTopicsHere(call: ApiCall): Promise<LetterTopic[]> {
     const count = highWatermark - log.logStartOffset
     if (!isLeader || count <= 0 || !call.sees('READ', 'TOPIC', topic)) continue
     if (env.clock.monotonicMs() > endMs) break
-    const newestMs = await newestLetter(call, partition)
+    const newestMs = await newestLetter(seen, partition)
     if (newestMs !== null) found.push({ topic, records: count, newestMs })
   }
   return found
 }
 
 /** When the newest record was written; null if it is no dead letter. */
-async function newestLetter(call: ApiCall, partition: Partition): Promise<number | null> {
+async function newestLetter(
+  lettersSeen: NewestLetters,
+  partition: Partition,
+): Promise<number | null> {
   const { log, highWatermark, topicId, partitionIndex } = partition
-  const { lettersSeen } = call.state
   const place = `${topicId}/${partitionIndex}`
   const seen = lettersSeen.get(place)
   if (seen?.endOffset === highWatermark) return seen.newestMs
@@ -112,11 +120,6 @@ export async function lettersIn(call: ApiCall, topic: string, count: number): Pr
   const search = searchRecords(call, {
     topic,
     partitions: Array.from({ length: count }, (_, index) => index),
-    filter: '',
-    fromMs: null,
-    beforeMs: null,
-    before: new Map(),
-    after: new Map(),
     limit: MAX_LETTERS,
     maxValueBytes: READ_BYTES,
   })
@@ -129,13 +132,10 @@ export async function lettersIn(call: ApiCall, topic: string, count: number): Pr
   return { letters, sentBack }
 }
 
-/** Long reasons end in what differs each time. */
-export function shortReason(reason: string): string {
-  const line = (reason || NO_REASON).split('\n', 1)[0] ?? ''
-  return line.length > MAX_REASON ? `${line.slice(0, MAX_REASON)}…` : line
-}
-
-export async function describeDeadLetters(call: ApiCall): Promise<HttpResponse> {
+export async function describeDeadLetters(
+  call: ApiCall,
+  redrives: Redrives,
+): Promise<HttpResponse> {
   const { name, partitions } = topicOf(call)
   call.need('READ', 'TOPIC', name)
   const { letters, sentBack: sent } = await lettersIn(call, name, partitions.length)
@@ -163,6 +163,6 @@ export async function describeDeadLetters(call: ApiCall): Promise<HttpResponse> 
     reasons: [...reasons]
       .map(([reason, { to, ...rest }]) => ({ reason, ...rest, topics: [...to].sort() }))
       .sort((a, b) => b.count - a.count),
-    redrives: [...call.state.redrives.values()].filter(each => each.topic === name),
+    redrives: [...redrives.progress.values()].filter(each => each.topic === name),
   })
 }

@@ -19,7 +19,7 @@ import { ApiError } from '../call/api-error.ts'
 import { bodyOf, invalid, list, text, wholeNumber } from '../call/input.ts'
 import { redrivenOf } from '../changes/changes.ts'
 import { masksFor } from '../records/search-slice.ts'
-import { shortReason } from './dead-letters.ts'
+import { shortReason } from './dead-letter-headers.ts'
 
 export interface RedriveProgress {
   readonly id: string
@@ -40,6 +40,13 @@ export const MAX_REDRIVEN = 100_000
 export const MAX_SENT_BACK = 3
 const MAX_KEPT = 20
 
+/** The redrives of this node, by id. */
+export class Redrives {
+  readonly progress = new Map<string, RedriveProgress>()
+  /** The records that each running redrive sends, as `partition:offset`. */
+  readonly sending = new Map<string, ReadonlySet<string>>()
+}
+
 interface Wanted {
   readonly topic: string
   readonly reasons: ReadonlySet<unknown> | null
@@ -52,7 +59,7 @@ interface Plan {
   readonly tooOften: number
 }
 
-export async function startRedrive(call: ApiCall): Promise<HttpResponse> {
+export async function startRedrive(call: ApiCall, redrives: Redrives): Promise<HttpResponse> {
   const fields = await bodyOf(call)
   const topic = text(fields, 'topic')
   const partitions = call.services.metadata.topic(topic)?.partitions
@@ -70,7 +77,11 @@ export async function startRedrive(call: ApiCall): Promise<HttpResponse> {
   const limit =
     fields['limit'] === undefined ? Number.POSITIVE_INFINITY : wholeNumber(fields['limit'], 'limit')
   const planner = connect(call)
-  const { chosen, sentBefore, tooOften } = await plan(call, planner, { topic, reasons, limit })
+  const { chosen, sentBefore, tooOften } = await plan(call, redrives, planner, {
+    topic,
+    reasons,
+    limit,
+  })
     .catch(unavailable)
     .finally(() => planner.close())
   const targets = [...new Set(chosen.map(letter => letter.target))]
@@ -80,7 +91,7 @@ export async function startRedrive(call: ApiCall): Promise<HttpResponse> {
   const effect = { total: chosen.length, topics: targets, sentBefore, tooOften }
   if (call.isDryRun) return json(effect)
   call.note(`began to send ${chosen.length} dead letters of ${topic} back to ${targets.join(', ')}`)
-  const { state, services } = call
+  const { services } = call
   const id = services.env.random.uuid()
   const redrive: RedriveProgress = {
     id,
@@ -91,29 +102,29 @@ export async function startRedrive(call: ApiCall): Promise<HttpResponse> {
     failure: null,
     isCancelled: false,
   }
-  state.redrives.set(id, redrive)
-  state.lettersOnTheirWay.set(id, new Set(chosen.map(placeOf)))
-  const oldest = [...state.redrives.values()].find(({ endedMs }) => endedMs !== null)
-  if (state.redrives.size > MAX_KEPT && oldest !== undefined) state.redrives.delete(oldest.id)
+  redrives.progress.set(id, redrive)
+  redrives.sending.set(id, new Set(chosen.map(placeOf)))
+  const oldest = [...redrives.progress.values()].find(({ endedMs }) => endedMs !== null)
+  if (redrives.progress.size > MAX_KEPT && oldest !== undefined) redrives.progress.delete(oldest.id)
   services.env.log.background(
-    run(call.detached(), redrive, chosen, rate),
+    run(call.detached(), redrive, chosen, rate).finally(() => redrives.sending.delete(id)),
     `sending dead letters of ${topic} back`,
   )
   return json({ ...redrive, ...effect }, 202)
 }
 
-export async function redriveOf(call: ApiCall): Promise<HttpResponse> {
-  return json(find(call))
+export async function redriveOf(call: ApiCall, redrives: Redrives): Promise<HttpResponse> {
+  return json(find(call, redrives))
 }
 
-export async function stopRedrive(call: ApiCall): Promise<HttpResponse> {
-  const redrive = find(call)
+export async function stopRedrive(call: ApiCall, redrives: Redrives): Promise<HttpResponse> {
+  const redrive = find(call, redrives)
   if (!call.isDryRun) redrive.isCancelled = true
   return json(redrive)
 }
 
-function find(call: ApiCall): RedriveProgress {
-  const redrive = call.state.redrives.get(call.param('id'))
+function find(call: ApiCall, redrives: Redrives): RedriveProgress {
+  const redrive = redrives.progress.get(call.param('id'))
   if (redrive !== undefined && call.sees('READ', 'TOPIC', redrive.topic)) return redrive
   throw new ApiError(
     404,
@@ -132,12 +143,16 @@ function unavailable(error: unknown): never {
   throw new ApiError(503, 'NOT_READABLE', error.message)
 }
 
-async function plan(call: ApiCall, cluster: Cluster, wanted: Wanted): Promise<Plan> {
+async function plan(
+  call: ApiCall,
+  { sending, progress }: Redrives,
+  cluster: Cluster,
+  wanted: Wanted,
+): Promise<Plan> {
   const { topic, reasons } = wanted
   const limit = Math.min(wanted.limit, MAX_REDRIVEN)
   const inJournal = await redrivenOf(call, topic)
-  const { lettersOnTheirWay, redrives } = call.state
-  const running = [...lettersOnTheirWay].filter(([id]) => redrives.get(id)?.topic === topic)
+  const running = [...sending].filter(([id]) => progress.get(id)?.topic === topic)
   const chosen: ChosenLetter[] = []
   let sentBefore = 0
   let tooOften = 0
@@ -178,7 +193,6 @@ async function run(
     progress.failure = errorMessage(error)
   } finally {
     cluster.close()
-    call.state.lettersOnTheirWay.delete(progress.id)
     progress.endedMs = call.nowMs
   }
 }

@@ -3,6 +3,7 @@
 
 import { OFFSETS_TOPIC } from '@weir/broker/inspect'
 import type { HttpResponse } from '@weir/core'
+import { quoted } from '@weir/filter'
 import { decodeGroupRecord } from '@weir/groups'
 import { type ApiCall, json } from '../call/api-call.ts'
 import { ApiError } from '../call/api-error.ts'
@@ -74,7 +75,7 @@ export async function commitsAt(
     if (window === null) break
     const found = await env.workers.run(searchWindow, {
       window,
-      filter: `"${group.name.replace(/["\\]/g, '\\$&')}"`,
+      filter: quoted(group.name),
       fromOffset: 0,
       beforeOffset,
       fromMs: Number.NEGATIVE_INFINITY,

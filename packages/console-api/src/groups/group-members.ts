@@ -1,5 +1,6 @@
 // The members of groups on this broker, through the handlers of the Kafka requests.
 
+import type { TopicPartition } from '@weir/client'
 import {
   consumerGroupDescribeApi,
   consumerProtocolAssignment,
@@ -8,11 +9,6 @@ import {
   describeGroupsApi,
 } from '@weir/protocol'
 import type { ApiCall } from '../call/api-call.ts'
-
-export interface TopicPartition {
-  readonly topic: string
-  readonly partition: number
-}
 
 export interface GroupMember {
   readonly memberId: string

@@ -5,7 +5,7 @@
 import { listGroups } from '@weir/broker/inspect'
 import type { HttpResponse } from '@weir/core'
 import { offsetCommitApi, offsetDeleteApi } from '@weir/protocol'
-import { type ApiCall, json, throwKafkaError } from '../call/api-call.ts'
+import { type ApiCall, json, throwKafkaError, type Undo } from '../call/api-call.ts'
 import { ApiError } from '../call/api-error.ts'
 import {
   bodyOf,
@@ -13,23 +13,31 @@ import {
   invalid,
   list,
   optionalText,
+  otherTopic,
   text,
   wholeNumber,
 } from '../call/input.ts'
 import { onCoordinator } from '../call/on-coordinator.ts'
-import { noteChange, type Undo, unendedResetOf } from '../changes/changes.ts'
+import { noteChange, unendedResetOf, type WaitingReset } from '../changes/changes.ts'
 import { findRecordIn } from '../records/record.ts'
 import { isoTime, type ShownRecord } from '../records/record-json.ts'
-import { bytesToRead, withSchemas } from '../schemas/schemas.ts'
-import { otherTopic } from '../topics/topic.ts'
+import { bytesToRead, withSchemas } from '../records/with-schemas.ts'
 import { type GroupLag, groupLags, type PartitionLag } from './group-lag.ts'
 import { positionsOf } from './positions.ts'
 
-export interface WaitingMove {
+interface WaitingMove {
   readonly what: string
+  readonly moves: readonly Move[]
   /** The move is given up if the group still has members then. */
   readonly untilMs: number
   isCancelled: boolean
+}
+
+/** The offset resets that wait on this node until their groups have no members. */
+export class WaitingMoves {
+  readonly byGroup = new Map<string, WaitingMove>()
+  /** By group: a waiting reset that the journal has and this node does not, and when that was read. */
+  readonly dropped = new Map<string, { readonly atMs: number; readonly what: string | null }>()
 }
 
 interface Move {
@@ -47,7 +55,7 @@ export const MAX_WAIT_MS = 24 * 3_600_000
 const JOURNAL_CACHE_MS = 30_000
 const MAX_CACHED_GROUPS = 1_000
 
-export async function moveGroup(call: ApiCall): Promise<HttpResponse> {
+export async function moveGroup(call: ApiCall, waits: WaitingMoves): Promise<HttpResponse> {
   return await onCoordinator(call, async () => {
     const name = call.param('group')
     call.need('READ', 'GROUP', name)
@@ -61,8 +69,8 @@ export async function moveGroup(call: ApiCall): Promise<HttpResponse> {
       const untilMs = call.nowMs + MAX_WAIT_MS
       const what = whatIs(name, effect)
       const text = `asked to reset the ${what}; the reset waits until ${isoTime(untilMs)} for the members to leave, and a restart of node ${call.services.nodeId} cancels it`
-      await noteWait(call, name, true, text)
-      waitForEnd(call.detached(), name, moves, { what, untilMs, isCancelled: false })
+      await noteWait(call, waits, { group: name, isWaiting: true }, text)
+      waitForEnd(call.detached(), waits, name, { what, untilMs, moves, isCancelled: false })
       return json({ ...effect, isWaiting: true, untilMs }, 202)
     }
     call.note(whatIs(name, effect), undoOf(call, name, moves))
@@ -91,36 +99,45 @@ function undoOf({ services }: ApiCall, name: string, moves: readonly Move[]): Un
 }
 
 /** DELETE groups/G/offsets: a move that waits is given up. */
-export async function cancelMove(call: ApiCall): Promise<HttpResponse> {
+export async function cancelMove(call: ApiCall, waits: WaitingMoves): Promise<HttpResponse> {
   return await onCoordinator(call, async () => {
     const name = call.param('group')
     call.need('READ', 'GROUP', name)
     if (call.isDryRun) return json({})
-    const waiting = call.state.moves.get(name)
-    const wasListed = waiting !== undefined || (await droppedMoveOf(call, name)) !== null
+    const waiting = waits.byGroup.get(name)
+    const wasListed = waiting !== undefined || (await droppedMoveOf(call, waits, name)) !== null
     if (waiting !== undefined) waiting.isCancelled = true
-    call.state.moves.delete(name)
+    waits.byGroup.delete(name)
     if (wasListed)
-      await noteWait(call, name, false, `cancelled the waiting offset reset of group ${name}`)
+      await noteWait(
+        call,
+        waits,
+        { group: name, isWaiting: false },
+        `cancelled the waiting offset reset of group ${name}`,
+      )
     return json({})
   })
 }
 
 async function noteWait(
   call: ApiCall,
-  group: string,
-  isWaiting: boolean,
+  waits: WaitingMoves,
+  reset: WaitingReset,
   what: string,
 ): Promise<void> {
   const noting = call.detached()
   noting.note(what)
-  await noteChange(noting, null, { group, isWaiting })
-  call.state.droppedMoves.delete(group)
+  await noteChange(noting, null, reset)
+  waits.dropped.delete(reset.group)
 }
 
 /** The text of a move that was waiting when its node stopped. Null if there is none. */
-export async function droppedMoveOf(call: ApiCall, group: string): Promise<string | null> {
-  const { moves, droppedMoves } = call.state
+export async function droppedMoveOf(
+  call: ApiCall,
+  waits: WaitingMoves,
+  group: string,
+): Promise<string | null> {
+  const { byGroup: moves, dropped: droppedMoves } = waits
   if (moves.has(group)) return null
   const known = droppedMoves.get(group)
   if (known !== undefined && call.nowMs - known.atMs < JOURNAL_CACHE_MS) return known.what
@@ -274,19 +291,14 @@ async function commit(call: ApiCall, groupId: string, moves: readonly Move[]): P
   if (forgotten.length > 0) await call.run(offsetDeleteApi, { groupId, topics: forgotten })
 }
 
-function waitForEnd(
-  call: ApiCall,
-  name: string,
-  moves: readonly Move[],
-  waiting: WaitingMove,
-): void {
-  const { services, state } = call
-  const before = state.moves.get(name)
+function waitForEnd(call: ApiCall, waits: WaitingMoves, name: string, waiting: WaitingMove): void {
+  const { services } = call
+  const before = waits.byGroup.get(name)
   if (before !== undefined) before.isCancelled = true
-  state.moves.set(name, waiting)
+  waits.byGroup.set(name, waiting)
   const { clock, log } = services.env
   const idOf = (topic: string) => services.metadata.topic(topic)?.topicId
-  const asked = moves.map(move => ({ move, topicId: idOf(move.topic) }))
+  const asked = waiting.moves.map(move => ({ move, topicId: idOf(move.topic) }))
   const isEmpty = async () => {
     const group = (await listGroups(services)).find(each => each.groupId === name)
     return group === undefined || group.groupState === 'Empty'
@@ -306,7 +318,7 @@ function waitForEnd(
         if (failure === null || (await isEmpty())) {
           if (call.noted === null) call.note(waiting.what)
           await noteChange(call, failure, { group: name, isWaiting: false })
-          state.droppedMoves.delete(name)
+          waits.dropped.delete(name)
           return
         }
       }
@@ -315,13 +327,13 @@ function waitForEnd(
     if (waiting.isCancelled) return
     await noteWait(
       call,
-      name,
-      false,
+      waits,
+      { group: name, isWaiting: false },
       `gave up the waiting offset reset of group ${name}: its members did not leave in time`,
     )
   }
   const end = () => {
-    if (state.moves.get(name) === waiting) state.moves.delete(name)
+    if (waits.byGroup.get(name) === waiting) waits.byGroup.delete(name)
   }
   log.background(wait().finally(end), `moving the offsets of group ${name}`)
 }

@@ -9,7 +9,7 @@ import { gather } from '../call/gather.ts'
 import { onCoordinator } from '../call/on-coordinator.ts'
 import { commitsAt } from './group-history.ts'
 import { type GroupLag, groupLags } from './group-lag.ts'
-import { droppedMoveOf } from './group-moves.ts'
+import { droppedMoveOf, type WaitingMoves } from './group-moves.ts'
 import { positionsOf } from './positions.ts'
 
 /** The pace of a group is that of this time. */
@@ -87,7 +87,7 @@ export async function listGroupRows(call: ApiCall): Promise<HttpResponse> {
   })
 }
 
-export async function describeGroup(call: ApiCall): Promise<HttpResponse> {
+export async function describeGroup(call: ApiCall, waits: WaitingMoves): Promise<HttpResponse> {
   return await onCoordinator(call, async () => {
     const name = call.param('group')
     const [group] = await groupLags(call, name)
@@ -111,9 +111,9 @@ export async function describeGroup(call: ApiCall): Promise<HttpResponse> {
       readers: group.members.map(({ memberId, clientId, host, assignment }) => {
         return { memberId, clientId, host, partitions: assignment.length }
       }),
-      waitingMove: call.state.moves.get(name)?.what ?? null,
-      waitingUntilMs: call.state.moves.get(name)?.untilMs ?? null,
-      droppedMove: await droppedMoveOf(call, name),
+      waitingMove: waits.byGroup.get(name)?.what ?? null,
+      waitingUntilMs: waits.byGroup.get(name)?.untilMs ?? null,
+      droppedMove: await droppedMoveOf(call, waits, name),
       lacks: { move: call.lack('READ', 'GROUP', name) },
     })
   })

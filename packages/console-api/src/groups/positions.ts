@@ -70,7 +70,7 @@ export async function positionsHere(call: ApiCall): Promise<HttpResponse> {
 }
 
 async function positionIn(
-  { state }: ApiCall,
+  { reading }: ApiCall,
   partition: Partition,
   { offset, thenMs }: PositionQuestion,
 ): Promise<Position> {
@@ -78,20 +78,12 @@ async function positionIn(
   const end = await partition.consumerEndOffset()
   const start = log.logStartOffset
   const at = Math.max(start, offset ?? start)
-  const found = at >= end ? NO_RECORD_LEFT : await cachedTimestamp(state.timestamps, partition, at)
+  const found =
+    at >= end ? NO_RECORD_LEFT : await cachedTimestamp(reading.timestamps, partition, at)
   const position = { start, end, timeMs: Math.max(-1, found), isDrained: found === NO_RECORD_LEFT }
   if (thenMs === undefined) return { ...position, offsetThen: null }
   const then = await log.offsetForTimestamp(thenMs)
   return { ...position, offsetThen: then?.offset ?? end }
-}
-
-/** -1 if there is none to be read. */
-export async function timestampAt(
-  kept: Map<string, number>,
-  partition: Partition,
-  fromOffset: number,
-): Promise<number> {
-  return Math.max(-1, await cachedTimestamp(kept, partition, fromOffset))
 }
 
 async function cachedTimestamp(

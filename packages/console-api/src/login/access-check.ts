@@ -7,8 +7,8 @@ import { ANONYMOUS, type Principal, type Services } from '@weir/broker/inspect'
 import { basicCredentials, type Credentials, type HttpRequest, isLoopback } from '@weir/core'
 import { hasOpenListener } from '@weir/settings'
 import { ApiError } from '../call/api-error.ts'
-import type { ConsoleState } from '../call/console-state.ts'
-import type { Session } from './sessions.ts'
+import { Passwords } from './passwords.ts'
+import { type Session, Sessions } from './sessions.ts'
 
 export interface Asker {
   readonly principal: Principal
@@ -25,12 +25,14 @@ const OPERATOR = 'operator'
 const NOBODY = { principal: ANONYMOUS, isCurrent: () => true } as const
 
 export class AccessCheck {
+  readonly sessions: Sessions
+  readonly passwords: Passwords
   readonly #services: Services
-  readonly #state: ConsoleState
 
-  constructor(services: Services, state: ConsoleState) {
+  constructor(services: Services) {
     this.#services = services
-    this.#state = state
+    this.sessions = new Sessions(services.env)
+    this.passwords = new Passwords(services)
   }
 
   /** Throws an ApiError for a request that is refused whoever makes it. */
@@ -42,13 +44,13 @@ export class AccessCheck {
     }
     const basic = basicCredentials(request)
     if (basic !== null) return await this.#scriptOf(request, basic)
-    const session = this.#state.sessions.find(cookieOf(request))
+    const session = this.sessions.find(cookieOf(request))
     if (session === null) return { ...NOBODY, isLoggedIn: false, session: null }
     if (isChange && headers.get('x-weir-csrf') !== session.csrfToken) {
       throw new ApiError(403, 'CSRF', 'the header x-weir-csrf is missing or old', 'reload the page')
     }
     const { principal, id } = session
-    const isCurrent = () => this.#state.sessions.has(id)
+    const isCurrent = () => this.sessions.has(id)
     return { principal, isCurrent, isLoggedIn: true, session }
   }
 
@@ -77,10 +79,10 @@ export class AccessCheck {
 
   async #scriptOf(request: HttpRequest, { user, password }: Credentials): Promise<Asker> {
     this.checkMayLogIn(request)
-    if (user === OPERATOR && this.#state.sessions.hasCode(password)) {
+    if (user === OPERATOR && this.sessions.hasCode(password)) {
       return { ...NOBODY, isLoggedIn: true, session: null }
     }
-    const known = await this.#state.passwords.check(user, password)
+    const known = await this.passwords.check(user, password)
     if (known === null) throw new ApiError(401, 'WRONG_PASSWORD', 'wrong user or password')
     return { ...known, isLoggedIn: true, session: null }
   }

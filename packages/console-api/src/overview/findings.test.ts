@@ -1,7 +1,8 @@
 import type { Services } from '@weir/broker/inspect'
 import type { PartitionImage, TopicImage } from '@weir/controller'
 import t from 'tap'
-import { diskFindings, nodeFindings, partitionFindings, sickPartitions } from './findings.ts'
+import { sickPartitions } from '../topics/partition-health.ts'
+import { diskFindings, nodeFindings, partitionFindings } from './findings.ts'
 import type { NodePart } from './node-part.ts'
 
 const NOW_MS = 1_000_000

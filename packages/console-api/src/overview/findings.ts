@@ -2,15 +2,8 @@
 // solve themselves within seconds are left out.
 
 import type { Services } from '@weir/broker/inspect'
-import type { PartitionImage, TopicImage } from '@weir/controller'
 import type { SilentNode } from '../call/gather.ts'
-import {
-  type Health,
-  healthOf,
-  isWhole,
-  minInsyncOf,
-  nodeNames,
-} from '../topics/partition-health.ts'
+import { nodeNames, type Sick } from '../topics/partition-health.ts'
 import type { ClientRow } from './clients.ts'
 import type { Disk, NodePart } from './node-part.ts'
 
@@ -30,26 +23,6 @@ const AWAY_MS = 20_000
 const MAX_DAYS = 7
 const MIN_FREE_SHARE = 0.05
 const HOT_FACTOR = 5
-
-export interface Sick {
-  readonly topic: TopicImage
-  readonly partition: PartitionImage
-  readonly health: Health
-}
-
-/** The partitions of the cluster that are not healthy. The answer only depends on the metadata. */
-export function sickPartitions(services: Services): Sick[] {
-  const sick: Sick[] = []
-  for (const topic of services.metadata.topics) {
-    if (topic.partitions.every(isWhole)) continue
-    const minInsync = minInsyncOf(services, topic)
-    for (const partition of topic.partitions) {
-      const health = healthOf(partition, minInsync)
-      if (health > 0) sick.push({ topic, partition, health })
-    }
-  }
-  return sick
-}
 
 export function partitionFindings(
   services: Services,

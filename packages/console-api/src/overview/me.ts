@@ -3,11 +3,31 @@
 import type { HttpResponse } from '@weir/core'
 import { CLUSTER_NAME } from '@weir/security'
 import { type ApiCall, json } from '../call/api-call.ts'
+import type { AccessCheck } from '../login/access-check.ts'
+import type { TopicFactsCache } from '../topics/topic-facts.ts'
 import { visibleTopics } from '../topics/topics.ts'
-import { FEATURES } from './features.ts'
 
-export async function me(call: ApiCall): Promise<HttpResponse> {
-  const { services, state, user } = call
+/** The pages that this node serves: others are not in the menu. */
+const FEATURES: readonly string[] = [
+  'overview',
+  'topics',
+  'groups',
+  'queues',
+  'dead-letters',
+  'schemas',
+  'clients',
+  'access',
+  'nodes',
+  'changes',
+  'search',
+]
+
+export async function me(
+  call: ApiCall,
+  { passwords }: AccessCheck,
+  topics: TopicFactsCache,
+): Promise<HttpResponse> {
+  const { services, user } = call
   const { metadata, settings, nodeId, clusterId } = services
   const endpoint = metadata.brokers.get(nodeId)?.endpoints[0]
   return json({
@@ -17,24 +37,27 @@ export async function me(call: ApiCall): Promise<HttpResponse> {
     isLoggedIn: user.csrfToken !== null,
     csrfToken: user.csrfToken,
     isReadOnly: settings.get('weir.console.mode') !== 'full',
-    login: state.passwords.isUsed ? 'password' : 'code',
+    login: passwords.isUsed ? 'password' : 'code',
     cluster: { id: clusterId, label: settings.get('weir.console.label') },
     nodeId,
     nodes: metadata.brokers.size,
-    topics: user.mayRead ? visibleTopics(call).name.length : 0,
+    topics: user.mayRead ? visibleTopics(call, topics).name.length : 0,
     address: endpoint === undefined ? null : `${endpoint.host}:${endpoint.port}`,
     nowMs: call.nowMs,
-    features: FEATURES.filter(each => each !== 'schemas' || state.schemas !== null),
+    features: FEATURES,
     createTopic: call.lack('CREATE', 'CLUSTER', CLUSTER_NAME),
   })
 }
 
 /** For `weir console`: where the console is, with a code that logs in once where nobody has a password. */
-export async function newCode({ services, state }: ApiCall): Promise<HttpResponse> {
+export async function newCode(
+  { services }: ApiCall,
+  { passwords, sessions }: AccessCheck,
+): Promise<HttpResponse> {
   const isSecure = services.settings.get('weir.http.security.protocol') === 'SSL'
   return json({
     listen: services.settings.get('weir.http.listen'),
     scheme: isSecure ? 'https' : 'http',
-    code: state.passwords.isUsed ? null : state.sessions.newCode(),
+    code: passwords.isUsed ? null : sessions.newCode(),
   })
 }

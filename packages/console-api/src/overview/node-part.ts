@@ -2,8 +2,8 @@
 
 import type { Services } from '@weir/broker/inspect'
 import type { ApiCall } from '../call/api-call.ts'
-import type { Traffic } from '../topics/rates.ts'
-import type { Counts, HotPartition } from './survey.ts'
+import type { Rates, Traffic } from '../topics/rates.ts'
+import type { Counts, HotPartition, Survey } from './survey.ts'
 
 export interface Disk {
   readonly path: string
@@ -27,17 +27,27 @@ export interface NodePart extends Traffic, Counts {
 
 const NO_TRAFFIC: Traffic = { bytesInPerSecond: 0, bytesOutPerSecond: 0 }
 
-export async function nodePart({ services, state }: ApiCall): Promise<NodePart> {
+/** The sources of a node's figures. */
+export interface NodeSources {
+  readonly version: string
+  readonly rates: Rates
+  readonly survey: Survey
+}
+
+export async function nodePart(
+  { services }: ApiCall,
+  { version, rates, survey }: NodeSources,
+): Promise<NodePart> {
   const { nodeId, servers } = services
-  const traffic = state.rates.traffic()
-  const { growthBytesPerDay, loads } = await state.survey.trends()
+  const traffic = rates.traffic()
+  const { growthBytesPerDay, loads } = await survey.trends()
   return {
     nodeId,
-    version: state.version,
+    version,
     isMeasured: traffic !== null,
     ...(traffic ?? NO_TRAFFIC),
     connections: servers.all.reduce((sum, each) => sum + each.connectionCount, 0),
-    ...(await state.survey.counts()),
+    ...(await survey.counts()),
     disks: await disksOf(services, growthBytesPerDay),
     loads,
   }

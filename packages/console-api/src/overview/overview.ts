@@ -6,6 +6,7 @@ import { type ApiCall, json } from '../call/api-call.ts'
 import { gather } from '../call/gather.ts'
 import { type GroupLag, groupLags } from '../groups/group-lag.ts'
 import { type GroupRow, type Pace, paceOf, rowOf, statusOf } from '../groups/groups.ts'
+import type { TopicFactsCache } from '../topics/topic-facts.ts'
 import { visibleTopics } from '../topics/topics.ts'
 import { type ClientRow, clientsHere } from './clients.ts'
 import {
@@ -17,7 +18,7 @@ import {
   nodeFindings,
   partitionFindings,
 } from './findings.ts'
-import { type NodePart, nodePart } from './node-part.ts'
+import { type NodePart, type NodeSources, nodePart } from './node-part.ts'
 
 const MINUTE_MS = 60_000
 const HOUR_MS = 60 * MINUTE_MS
@@ -42,15 +43,21 @@ interface Part extends NodePart {
   readonly clients: readonly ClientRow[]
 }
 
-export async function overview(call: ApiCall): Promise<HttpResponse> {
+export interface OverviewState extends NodeSources {
+  readonly topicFacts: TopicFactsCache
+  /** The pace that was computed last, by group. */
+  readonly paces: Map<string, { readonly atMs: number; readonly pace: Pace }>
+}
+
+export async function overview(call: ApiCall, state: OverviewState): Promise<HttpResponse> {
   const { parts, silent } = await gather(call, async (): Promise<Part> => {
     const groups = await groupLags(call)
     const clients = clientsHere(call).filter(({ errors }) => errors.length > 0)
-    const slow = await slowGroups(call, groups)
-    return { ...(await nodePart(call)), groups: groups.length, slow, clients }
+    const slow = await slowGroups(call, state, groups)
+    return { ...(await nodePart(call, state)), groups: groups.length, slow, clients }
   })
   if (call.isFromPeer) return json(parts[0])
-  const { services, state } = call
+  const { services } = call
   const seesNodes = call.sees('DESCRIBE', 'CLUSTER', CLUSTER_NAME)
   const sick = partitionFindings(services, state.survey.sick, parts, call.nowMs).filter(({ to }) =>
     maySee(call, to),
@@ -84,7 +91,7 @@ export async function overview(call: ApiCall): Promise<HttpResponse> {
   return json({
     findings: findings.toSorted((a, b) => Number(a.level === 'warn') - Number(b.level === 'warn')),
     nodes: services.metadata.brokers.size,
-    topics: visibleTopics(call).name.length,
+    topics: visibleTopics(call, state.topicFacts).name.length,
     groups: sum(part => part.groups),
     connections: sum(part => part.connections),
     isMeasured: parts.every(part => part.isMeasured),
@@ -104,7 +111,11 @@ function maySee(call: ApiCall, to: string): boolean {
   return call.sees('DESCRIBE', 'TOPIC', name)
 }
 
-async function slowGroups(call: ApiCall, groups: readonly GroupLag[]): Promise<SlowGroup[]> {
+async function slowGroups(
+  call: ApiCall,
+  state: OverviewState,
+  groups: readonly GroupLag[],
+): Promise<SlowGroup[]> {
   const behind = groups
     .map(group => ({ group, row: rowOf(group) }))
     .filter(({ row }) => row.behindMs > BEHIND_MS || row.lostRecords > 0)
@@ -112,15 +123,18 @@ async function slowGroups(call: ApiCall, groups: readonly GroupLag[]): Promise<S
     .slice(0, MAX_PACES)
   return await Promise.all(
     behind.map(async ({ group, row }) => {
-      const pace = await recentPaceOf(call, group)
+      const pace = await recentPaceOf(call, state, group)
       return { ...row, status: statusOf(row, pace), caughtUpMs: pace.caughtUpMs }
     }),
   )
 }
 
 /** The pace is read from the log of commits, which takes a while and hardly changes within seconds. */
-async function recentPaceOf(call: ApiCall, group: GroupLag): Promise<Pace> {
-  const { paces } = call.state
+async function recentPaceOf(
+  call: ApiCall,
+  { paces }: OverviewState,
+  group: GroupLag,
+): Promise<Pace> {
   const known = paces.get(group.name)
   if (known !== undefined && call.nowMs - known.atMs < PACE_KEPT_MS) return known.pace
   const pace = await paceOf(call, group)
@@ -194,9 +208,9 @@ function lengthOf(ms: number): string {
   return ms < 2 * HOUR_MS ? `${Math.round(ms / MINUTE_MS)} min` : `${Math.round(ms / HOUR_MS)} h`
 }
 
-export async function listNodes(call: ApiCall): Promise<HttpResponse> {
+export async function listNodes(call: ApiCall, state: NodeSources): Promise<HttpResponse> {
   call.need('DESCRIBE', 'CLUSTER', CLUSTER_NAME)
-  const { parts, silent } = await gather(call, () => nodePart(call))
+  const { parts, silent } = await gather(call, () => nodePart(call, state))
   if (call.isFromPeer) return json(parts[0])
   const { metadata, quorum } = call.services
   const { leaderId, membership } = quorum().status()

@@ -4,7 +4,7 @@
 import type { Partition, Services } from '@weir/broker/inspect'
 import type { Clock } from '@weir/core'
 import { retentionOf } from '../groups/group-lag.ts'
-import { type Sick, sickPartitions } from './findings.ts'
+import { type Sick, sickPartitions } from '../topics/partition-health.ts'
 
 const HOUR_MS = 3_600_000
 const DAY_MS = 24 * HOUR_MS

@@ -9,9 +9,9 @@ import { ApiError } from '../call/api-error.ts'
 import { gather } from '../call/gather.ts'
 import { bodyOf, type Fields, invalid, list, optionalText } from '../call/input.ts'
 import { onCoordinator } from '../call/on-coordinator.ts'
-import { deadCounts } from '../dead-letters/dead-counts.ts'
+import { type DeadCounts, deadCounts } from '../dead-letters/dead-counts.ts'
 import { findRecordIn } from '../records/record.ts'
-import { bytesToRead, withSchemas } from '../schemas/schemas.ts'
+import { bytesToRead, withSchemas } from '../records/with-schemas.ts'
 import {
   type QueuePartition,
   type QueuePlace,
@@ -47,7 +47,7 @@ interface QueueRow {
 }
 
 /** With ?names=1 only their names and topics, at once. */
-export async function listQueues(call: ApiCall): Promise<HttpResponse> {
+export async function listQueues(call: ApiCall, counts: DeadCounts): Promise<HttpResponse> {
   const { parts, silent } = await gather(call, () => queuesHere(call))
   if (call.isFromPeer) return json(parts[0])
   const places = parts
@@ -61,7 +61,7 @@ export async function listQueues(call: ApiCall): Promise<HttpResponse> {
     places.map(place => ({ ...place, nextCount: 0, tenantCount: 0 })),
   )
   const rows = places.map(async (place, index) => ({
-    ...(await rowOf(call, place, states[index] ?? [])),
+    ...(await rowOf(call, counts, place, states[index] ?? [])),
     ...settingsOf(call, place.group),
   }))
   return json({ queues: await Promise.all(rows), silent })
@@ -69,6 +69,7 @@ export async function listQueues(call: ApiCall): Promise<HttpResponse> {
 
 async function rowOf(
   call: ApiCall,
+  counts: DeadCounts,
   { group, topic, hasMembers, partitions }: QueuePlace,
   states: readonly QueuePartition[],
 ): Promise<QueueRow> {
@@ -76,7 +77,8 @@ async function rowOf(
     states.reduce((total, state) => total + value(state), 0)
   const times = states.map(({ oldestMs }) => oldestMs).filter(timeMs => timeMs >= 0)
   const { deadLetterTopic } = settingsOf(call, group)
-  const letters = deadLetterTopic === null ? new Map() : await deadCounts(call, deadLetterTopic)
+  const letters =
+    deadLetterTopic === null ? new Map() : await deadCounts(call, counts, deadLetterTopic)
   return {
     group,
     topic,
@@ -104,7 +106,7 @@ function settingsOf({ services }: ApiCall, group: string) {
   }
 }
 
-export async function describeQueue(call: ApiCall): Promise<HttpResponse> {
+export async function describeQueue(call: ApiCall, counts: DeadCounts): Promise<HttpResponse> {
   return await onCoordinator(call, async () => {
     const places = await queueOf(call)
     const group = call.param('group')
@@ -115,7 +117,7 @@ export async function describeQueue(call: ApiCall): Promise<HttpResponse> {
       places.map(place => ({ ...place, nextCount: SHOWN_RECORDS, tenantCount })),
     )
     const topics = places.map(async (place, index) => ({
-      ...(await rowOf(call, place, states[index] ?? [])),
+      ...(await rowOf(call, counts, place, states[index] ?? [])),
       next: await nextRecords(call, place.topic, states[index] ?? []),
       lack: call.lack('WRITE', 'TOPIC', place.topic),
     }))

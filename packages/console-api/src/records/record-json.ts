@@ -3,7 +3,7 @@
 
 import { dateOfDays, type Env, scaledToHeap } from '@weir/core'
 import { ApiError } from '../call/api-error.ts'
-import type { DecodedData } from '../schemas/schemas.ts'
+import type { DecodedData } from '../types.ts'
 import type { FoundBytes, FoundRecord } from './search-job.ts'
 
 export interface ShownBytes {

@@ -25,9 +25,9 @@ t.test('a topic that is deleted during a search of all topics does not end it', 
     // It is gone once the search begins.
     topic: () => (looks++ === 0 ? { partitions } : undefined),
   }
-  const state = { searches: { enter: async () => true, leave: () => undefined } }
+  const reading = { searches: { enter: async () => true, leave: () => undefined } }
   const query = new Map([['q', 'order-7']])
-  const call = { ...asked, services: { ...elsewhere, metadata }, state, query, nowMs: 0 }
+  const call = { ...asked, services: { ...elsewhere, metadata }, reading, query, nowMs: 0 }
   const answer = await searchAll(call as unknown as ApiCall)
   t.match(answer, { value: { records: [], topics: 1 } })
 })

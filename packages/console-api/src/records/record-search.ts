@@ -18,13 +18,13 @@ import {
 export interface SearchOptions {
   readonly topic: string
   readonly partitions: readonly number[]
-  readonly filter: string
-  readonly fromMs: number | null
-  readonly beforeMs: number | null
+  readonly filter?: string
+  readonly fromMs?: number | null
+  readonly beforeMs?: number | null
   /** By partition, exclusive: where an earlier search ended. */
-  readonly before: ReadonlyMap<number, number>
+  readonly before?: ReadonlyMap<number, number>
   /** By partition, inclusive: only what is newer. */
-  readonly after: ReadonlyMap<number, number>
+  readonly after?: ReadonlyMap<number, number>
   readonly limit: number
   readonly maxValueBytes: number
 }
@@ -91,8 +91,8 @@ class Lane {
     this.#call = call
     this.#options = options
     this.partition = partition
-    this.#fromOffset = options.after.get(partition) ?? null
-    this.#beforeOffset = options.before.get(partition) ?? null
+    this.#fromOffset = options.after?.get(partition) ?? null
+    this.#beforeOffset = options.before?.get(partition) ?? null
   }
 
   /** Exclusive: everything from here on was passed on or did not match. */
@@ -127,7 +127,8 @@ class Lane {
   }
 
   async advance(maxHits: number): Promise<void> {
-    const { partitions, topic, filter, fromMs, beforeMs, maxValueBytes } = this.#options
+    const { partitions, topic, maxValueBytes } = this.#options
+    const { filter = '', fromMs = null, beforeMs = null } = this.#options
     try {
       const slice = await this.#search({
         topic,

@@ -3,11 +3,10 @@
 import { type HttpResponse, scaledToHeap } from '@weir/core'
 import { type ApiCall, json } from '../call/api-call.ts'
 import { ApiError } from '../call/api-error.ts'
-import { invalid, wholeNumber } from '../call/input.ts'
-import { bytesToRead, withSchemas } from '../schemas/schemas.ts'
-import { topicOf } from '../topics/topic.ts'
+import { invalid, topicOf, wholeNumber } from '../call/input.ts'
 import { checkWhole, maxExportedBytes, type ShownRecord } from './record-json.ts'
 import { searchRecords } from './record-search.ts'
+import { bytesToRead, withSchemas } from './with-schemas.ts'
 
 const SHOWN_BYTES = 20_000
 /** @limit Console | Key or value that is shown in full | bytes | The beginning is shown and marked as cut. With a heap below 2 GiB the limit is lower, down to 1 MiB. */
@@ -62,9 +61,6 @@ export async function findRecordIn(
   const search = searchRecords(call, {
     topic,
     partitions: [partition],
-    filter: '',
-    fromMs: null,
-    beforeMs: null,
     before: new Map([[partition, offset + 1]]),
     after: new Map([[partition, offset]]),
     limit: 1,

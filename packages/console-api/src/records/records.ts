@@ -6,9 +6,7 @@ import { type HttpResponse, ownTurn } from '@weir/core'
 import { FilterError, parseFilter } from '@weir/filter'
 import { type ApiCall, json } from '../call/api-call.ts'
 import { ApiError } from '../call/api-error.ts'
-import { bodyOf, invalid, queryNumber, wholeNumber } from '../call/input.ts'
-import { bytesToRead, withSchemas } from '../schemas/schemas.ts'
-import { topicOf } from '../topics/topic.ts'
+import { bodyOf, invalid, queryNumber, topicOf, wholeNumber } from '../call/input.ts'
 import {
   CSV_HEAD,
   checkWhole,
@@ -19,6 +17,7 @@ import {
 } from './record-json.ts'
 import { type SearchOptions, type SearchPiece, searchRecords } from './record-search.ts'
 import { copyHere, type SliceRequest, searchSlice } from './search-slice.ts'
+import { bytesToRead, withSchemas } from './with-schemas.ts'
 
 const DEFAULT_LIMIT = 100
 const MAX_LIMIT = 1_000
@@ -123,7 +122,7 @@ async function* inTurn(call: ApiCall, options: SearchOptions): AsyncGenerator<Se
     yield* searchRecords(call, options)
     return
   }
-  const { searches } = call.state
+  const { searches } = call.reading
   if (!(await searches.enter(call.signal))) return
   try {
     yield* searchRecords(call, options)

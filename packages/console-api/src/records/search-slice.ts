@@ -110,7 +110,7 @@ export async function searchSlice(call: ApiCall, request: SliceRequest): Promise
   }
   const found =
     findHere(services, input) ??
-    (await call.state.searches.inWorker.run(() => services.env.workers.run(searchWindow, input)))
+    (await call.reading.searches.inWorker.run(() => services.env.workers.run(searchWindow, input)))
   // A window that could not be read, or without a batch before the offset, must not be tried for ever.
   const next = Math.min(found.searchedFrom, beforeOffset - 1)
   const left = Math.max(0, next - fromOffset)

@@ -7,8 +7,15 @@ import { type NewRecord, produceApi, RecordBatchBuilder } from '@weir/protocol'
 import { type ApiCall, json, throwKafkaError } from '../call/api-call.ts'
 import { ApiError } from '../call/api-error.ts'
 import { askNode } from '../call/gather.ts'
-import { bodyOf, type Fields, fieldsOf, invalid, list, wholeNumber } from '../call/input.ts'
-import { topicOf } from '../topics/topic.ts'
+import {
+  bodyOf,
+  type Fields,
+  fieldsOf,
+  invalid,
+  list,
+  topicOf,
+  wholeNumber,
+} from '../call/input.ts'
 
 const TIMEOUT_MS = 30_000
 const ALL_REPLICAS = -1

@@ -2,22 +2,20 @@
 
 import type { Writer } from '@weir/broker/inspect'
 import type { HttpResponse } from '@weir/core'
+import { quoted } from '@weir/filter'
 import { batchAttributes, batchRecordCount, codecOf, isTransactional } from '@weir/protocol'
 import { type ApiCall, json } from '../call/api-call.ts'
 import { askNode, gather } from '../call/gather.ts'
 import { wholeNumber } from '../call/input.ts'
 import { letterOf } from '../dead-letters/dead-letter-headers.ts'
-import { letterTopicsHere } from '../dead-letters/dead-letters.ts'
+import { letterTopicsHere, type NewestLetters } from '../dead-letters/dead-letters.ts'
 import { commitsAt } from '../groups/group-history.ts'
 import { type GroupLag, groupLags, retentionOf } from '../groups/group-lag.ts'
 import { findRecord } from '../records/record.ts'
 import type { ShownRecord } from '../records/record-json.ts'
-import { searchRecords } from '../records/record-search.ts'
-import { bytesToRead } from '../schemas/schemas.ts'
+import { quickSearch } from '../records/search-all.ts'
 
 const SHOWN_BYTES = 1_000
-/** For each search that answers one of the questions. */
-const PATIENCE_MS = 700
 const MAX_LETTER_TOPICS = 5
 const MAX_DATED_GROUPS = 10
 const EXACT_MS = 1_000
@@ -42,13 +40,13 @@ interface Reader {
   readonly behindMs: number
 }
 
-export async function recordLife(call: ApiCall): Promise<HttpResponse> {
+export async function recordTimeline(call: ApiCall, seen: NewestLetters): Promise<HttpResponse> {
   const record = await findRecord(call, SHOWN_BYTES)
   const topic = call.param('topic')
   const [storage, readers, letters, newer] = await Promise.all([
     storageOf(call, topic, record),
     readersOf(call, topic, record),
-    lettersOf(call, topic, record),
+    lettersOf(call, seen, topic, record),
     newerOf(call, topic, record),
   ])
   const retentionMs = retentionOf(call.services, topic)
@@ -188,11 +186,12 @@ interface FoundLetter {
 
 async function lettersOf(
   call: ApiCall,
+  seen: NewestLetters,
   topic: string,
   record: ShownRecord,
 ): Promise<FoundLetter[]> {
   const { partition, offset, timeMs } = record
-  const { parts } = await gather(call, () => letterTopicsHere(call), {
+  const { parts } = await gather(call, () => letterTopicsHere(call, seen), {
     method: 'GET',
     path: 'dead-letters',
   })
@@ -201,7 +200,7 @@ async function lettersOf(
   const topics = [...new Set(parts.flat().map(each => each.topic))].slice(0, MAX_LETTER_TOPICS)
   const found: FoundLetter[] = []
   for (const name of topics) {
-    for (const hit of await search(call, name, { filter, fromMs: timeMs, limit: 20 })) {
+    for (const hit of await quickSearch(call, name, { filter, fromMs: timeMs, limit: 20 })) {
       const letter = letterOf(hit)
       if (letter?.topic !== topic || letter.partition !== partition) continue
       const { partition: at, offset: to, timeMs: diedMs } = hit
@@ -219,50 +218,13 @@ async function newerOf(
 ): Promise<ShownRecord | null> {
   const key = record.key?.text
   if (key === undefined || key === '' || record.key?.isCut) return null
-  const filter = `key = "${key.replace(/["\\]/g, '\\$&')}"`
+  const filter = `key = ${quoted(key)}`
   const after = new Map([[record.partition, Number(record.offset) + 1]])
-  const [newest] = await search(call, topic, {
+  const [newest] = await quickSearch(call, topic, {
     filter,
     after,
     partitions: [record.partition],
     limit: 1,
   })
   return newest ?? null
-}
-
-interface QuickSearch {
-  readonly filter: string
-  readonly limit: number
-  readonly fromMs?: number
-  readonly after?: ReadonlyMap<number, number>
-  readonly partitions?: readonly number[]
-}
-
-/** What is found within the patience of a page. */
-export async function search(
-  call: ApiCall,
-  topic: string,
-  { filter, limit, fromMs, after = new Map(), partitions }: QuickSearch,
-): Promise<ShownRecord[]> {
-  // None if the topic was deleted a moment ago.
-  const all = call.services.metadata.topic(topic)?.partitions ?? []
-  const { clock } = call.services.env
-  const endMs = clock.monotonicMs() + PATIENCE_MS
-  const found: ShownRecord[] = []
-  const pieces = searchRecords(call, {
-    topic,
-    partitions: partitions ?? all.map(each => each.partitionIndex),
-    filter,
-    fromMs: fromMs ?? null,
-    beforeMs: null,
-    before: new Map(),
-    after,
-    limit,
-    maxValueBytes: bytesToRead(call, SHOWN_BYTES),
-  })
-  for await (const piece of pieces) {
-    if (piece.kind === 'hits') found.push(...piece.hits)
-    if (clock.monotonicMs() > endMs) break
-  }
-  return found
 }

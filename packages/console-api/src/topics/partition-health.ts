@@ -3,8 +3,7 @@
 import type { Services } from '@weir/broker/inspect'
 import type { PartitionImage, TopicImage } from '@weir/controller'
 
-/** From good to bad. */
-export const HEALTH = ['in sync', 'copies missing', 'refuses writes', 'no leader'] as const
+/** 0: in sync. 1: replicas are missing. 2: writes with acks=all are refused. 3: no leader. */
 export type Health = 0 | 1 | 2 | 3
 
 type Used = Pick<Services, 'metadata' | 'settings'>
@@ -58,4 +57,24 @@ export function causeOf(services: Used, partition: PartitionImage): Cause | null
 
 export function nodeNames(ids: readonly number[]): string {
   return `${ids.length === 1 ? 'node' : 'nodes'} ${ids.join(', ')}`
+}
+
+export interface Sick {
+  readonly topic: TopicImage
+  readonly partition: PartitionImage
+  readonly health: Health
+}
+
+/** The partitions of the cluster that are not healthy. The answer only depends on the metadata. */
+export function sickPartitions(services: Services): Sick[] {
+  const sick: Sick[] = []
+  for (const topic of services.metadata.topics) {
+    if (topic.partitions.every(isWhole)) continue
+    const minInsync = minInsyncOf(services, topic)
+    for (const partition of topic.partitions) {
+      const health = healthOf(partition, minInsync)
+      if (health > 0) sick.push({ topic, partition, health })
+    }
+  }
+  return sick
 }

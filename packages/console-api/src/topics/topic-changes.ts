@@ -18,12 +18,14 @@ import {
   fieldsOf,
   invalid,
   optionalText,
+  otherTopic,
   text,
+  topicOf,
   wholeNumber,
 } from '../call/input.ts'
 import { noteChange } from '../changes/changes.ts'
+import type { Rates } from './rates.ts'
 import { previewRetention, type RetentionPreview } from './retention-preview.ts'
-import { otherTopic, topicOf } from './topic.ts'
 import { addParts, topicPart } from './topic-parts.ts'
 
 const TIMEOUT_MS = 30_000
@@ -136,14 +138,14 @@ export async function deleteTopic(call: ApiCall): Promise<HttpResponse> {
 }
 
 /** Deletes all records that are there now. Each leader does it for its partitions. */
-export async function purgeTopic(call: ApiCall): Promise<HttpResponse> {
+export async function purgeTopic(call: ApiCall, rates: Rates): Promise<HttpResponse> {
   const topic = topicOf(call)
   const { name, partitions } = topic
-  const { services, state } = call
+  const { services } = call
   const { nodeId } = services
   if (call.isDryRun) {
     call.need('DELETE', 'TOPIC', name)
-    const { parts } = await gather(call, () => topicPart(services, state, topic))
+    const { parts } = await gather(call, () => topicPart(services, rates, topic))
     return json(call.isFromPeer ? parts[0] : { name, records: addParts(parts).records })
   }
   if (partitions.some(({ leader }) => leader < 0)) {

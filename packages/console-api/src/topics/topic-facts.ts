@@ -3,7 +3,7 @@
 
 import type { Services } from '@weir/broker/inspect'
 import { isInternalTopic } from '@weir/controller'
-import { CHANGES_TOPIC } from '../changes/changes.ts'
+import { CHANGES_TOPIC } from '../call/api-call.ts'
 import { healthOf, isWhole, minInsyncOf } from './partition-health.ts'
 
 export interface TopicFacts {

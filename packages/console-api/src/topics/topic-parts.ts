@@ -2,8 +2,7 @@
 
 import type { Partition, Services } from '@weir/broker/inspect'
 import type { TopicImage } from '@weir/controller'
-import type { ConsoleState } from '../call/console-state.ts'
-import type { TopicRates } from './rates.ts'
+import type { Rates, TopicRates } from './rates.ts'
 
 export interface TopicPart {
   bytes: number
@@ -16,9 +15,9 @@ export interface TopicPart {
 }
 
 /** By topic. Topics without a partition led here are left out. */
-export function topicParts(services: Services, state: ConsoleState): Map<string, TopicPart> {
+export function topicParts(services: Services, meter: Rates): Map<string, TopicPart> {
   const parts = new Map<string, TopicPart>()
-  const rates = state.rates.read()
+  const rates = meter.read()
   for (const partition of services.replicaManager.partitions()) {
     if (!partition.isLeader) continue
     let part = parts.get(partition.topic)
@@ -34,10 +33,10 @@ export function topicParts(services: Services, state: ConsoleState): Map<string,
 /** What this node knows about one topic, without a look at all others. */
 export function topicPart(
   { replicaManager }: Services,
-  state: ConsoleState,
+  rates: Rates,
   { name, partitions }: TopicImage,
 ): TopicPart {
-  const part = partWith(state.rates.readOne(name))
+  const part = partWith(rates.readOne(name))
   for (const { partitionIndex } of partitions) {
     const partition = replicaManager.getPartition(name, partitionIndex)
     if (partition?.isLeader === true) addPartition(part, partition)

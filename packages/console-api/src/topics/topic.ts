@@ -4,27 +4,11 @@ import { topicEntries } from '@weir/broker/inspect'
 import { isInternalTopic, type TopicImage } from '@weir/controller'
 import type { HttpResponse } from '@weir/core'
 import { type ApiCall, json } from '../call/api-call.ts'
-import { ApiError } from '../call/api-error.ts'
 import { gather } from '../call/gather.ts'
+import { topicOf } from '../call/input.ts'
 import { causeOf, healthOf, minInsyncOf } from './partition-health.ts'
+import type { Rates } from './rates.ts'
 import { addParts, topicPart } from './topic-parts.ts'
-
-/** The topic that the path names. Throws an ApiError if there is none that the user may see. */
-export function topicOf(call: ApiCall): TopicImage {
-  const name = call.param('topic')
-  const topic = call.services.metadata.topic(name)
-  if (topic !== undefined && call.sees('DESCRIBE', 'TOPIC', name)) return topic
-  throw new ApiError(404, 'UNKNOWN_TOPIC', `there is no topic ${name} that you may see`)
-}
-
-/** For a change that was meant for a topic of this name that is gone. */
-export function otherTopic(name: string): ApiError {
-  return new ApiError(
-    409,
-    'OTHER_TOPIC',
-    `${name} was deleted, and what is there now is another topic`,
-  )
-}
 
 interface PartitionPart {
   readonly start: string
@@ -38,11 +22,11 @@ interface TopicDetails {
   readonly sums: ReturnType<typeof addParts>
 }
 
-export async function describeTopic(call: ApiCall): Promise<HttpResponse> {
+export async function describeTopic(call: ApiCall, rates: Rates): Promise<HttpResponse> {
   const topic = topicOf(call)
   const { services } = call
   const { name } = topic
-  const { parts, silent } = await gather(call, () => detailsHere(call, topic))
+  const { parts, silent } = await gather(call, () => detailsHere(call, rates, topic))
   if (call.isFromPeer) return json(parts[0])
   const minInsync = minInsyncOf(services, topic)
   return json({
@@ -70,7 +54,11 @@ export async function describeTopic(call: ApiCall): Promise<HttpResponse> {
   })
 }
 
-async function detailsHere({ services, state }: ApiCall, topic: TopicImage): Promise<TopicDetails> {
+async function detailsHere(
+  { services }: ApiCall,
+  rates: Rates,
+  topic: TopicImage,
+): Promise<TopicDetails> {
   const partitions: Record<number, PartitionPart> = {}
   for (const { partitionIndex } of topic.partitions) {
     const partition = services.replicaManager.getPartition(topic.name, partitionIndex)
@@ -83,7 +71,7 @@ async function detailsHere({ services, state }: ApiCall, topic: TopicImage): Pro
       oldestMs: log.firstTimestamp,
     }
   }
-  return { partitions, sums: topicPart(services, state, topic) }
+  return { partitions, sums: topicPart(services, rates, topic) }
 }
 
 function settingsOf({ services }: ApiCall, topic: string) {

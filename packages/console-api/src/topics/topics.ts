@@ -4,16 +4,20 @@
 import type { HttpResponse } from '@weir/core'
 import { type ApiCall, json } from '../call/api-call.ts'
 import { gather } from '../call/gather.ts'
-import type { TopicFacts } from './topic-facts.ts'
+import type { Rates } from './rates.ts'
+import type { TopicFacts, TopicFactsCache } from './topic-facts.ts'
 import { addParts, type TopicPart, topicParts } from './topic-parts.ts'
 
-export async function listTopics(call: ApiCall): Promise<HttpResponse> {
-  const { services, state } = call
-  if (call.query.get('names') === '1') return json({ name: visibleTopics(call).name })
-  const { parts, silent } = await gather<Parts>(call, () => topicParts(services, state))
+export async function listTopics(
+  call: ApiCall,
+  cache: TopicFactsCache,
+  rates: Rates,
+): Promise<HttpResponse> {
+  if (call.query.get('names') === '1') return json({ name: visibleTopics(call, cache).name })
+  const { parts, silent } = await gather<Parts>(call, () => topicParts(call.services, rates))
   const byName = parts.map(part => (part instanceof Map ? part : new Map(Object.entries(part))))
   if (call.isFromPeer) return json(Object.fromEntries(byName[0] ?? []))
-  const facts = visibleTopics(call)
+  const facts = visibleTopics(call, cache)
   const sums = facts.name.map(name => addParts(byName.map(part => part.get(name))))
   const rounded = (value: number) => Math.round(value * 10) / 10
   return json({
@@ -31,8 +35,8 @@ export async function listTopics(call: ApiCall): Promise<HttpResponse> {
 /** Other nodes send theirs as an object. */
 type Parts = Map<string, TopicPart> | Readonly<Record<string, TopicPart>>
 
-export function visibleTopics(call: ApiCall): TopicFacts {
-  const all = call.state.topicFacts.read()
+export function visibleTopics(call: ApiCall, cache: TopicFactsCache): TopicFacts {
+  const all = cache.read()
   const isSeen = all.name.map(name => call.sees('DESCRIBE', 'TOPIC', name))
   if (isSeen.every(Boolean)) return all
   const seen = <T>(values: readonly T[]) => values.filter((_, index) => isSeen[index])

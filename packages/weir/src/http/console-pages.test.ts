@@ -5,7 +5,6 @@ import { accessSync, constants, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { delimiter, join } from 'node:path'
 import { Cluster, commitGroupOffsets } from '@weir/client'
-import { consoleOf } from '@weir/console-api'
 import { type Browser, chromium, type Page } from 'playwright-core'
 import t from 'tap'
 import { ShareConsumer } from '../client/share-consumer.ts'
@@ -358,7 +357,7 @@ t.test(
     })
 
     await t.test('a page says that its log-in has ended', async () => {
-      ;(await consoleOf(console.node)).addCode('again')
+      ;(await console.webConsole.api()).addCode('again')
       const other = await (await browser.newContext()).newPage()
       await other.goto(`${console.origin}/changes?code=again`)
       await other.getByRole('button', { name: 'operator' }).waitFor()

@@ -2,7 +2,6 @@
 // it costs neither start time nor memory on nodes where it is not used.
 
 import type { SchemaChecks, WeirNode } from '@weir/broker'
-import { type SchemaBook, showSchemas } from '@weir/console-api'
 import { OperatorError } from '@weir/core'
 import type { Gateway } from '@weir/gateway'
 import { ListenerAccess } from './listener-access.ts'
@@ -13,13 +12,8 @@ export class GatewayHost {
     check: async (topic, rules, uses) =>
       await (await this.open()).recordChecks.check(topic, rules, uses),
   }
-  /** For the web consoles. */
-  readonly schemaBook: SchemaBook = {
-    subjects: async viewer => await (await this.open()).schemaBook.subjects(viewer),
-    subject: async (viewer, subject, version) =>
-      await (await this.open()).schemaBook.subject(viewer, subject, version),
-    decode: async (...question) => await (await this.open()).schemaBook.decode(...question),
-  }
+  /** For the web console. */
+  readonly openRegistry = async () => (await this.open()).registry
   readonly #version: string
   #node: WeirNode | null = null
   #gateway: Promise<Gateway> | null = null
@@ -29,9 +23,7 @@ export class GatewayHost {
   }
 
   onStarted(node: WeirNode): void {
-    if (!node.isBroker) return
-    this.#node = node
-    showSchemas(node, this.schemaBook)
+    if (node.isBroker) this.#node = node
   }
 
   /** False on a node without a broker, and before it serves clients. */

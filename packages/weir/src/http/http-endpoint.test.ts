@@ -1,11 +1,8 @@
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
-import { join } from 'node:path'
 import { connect } from 'node:tls'
-import { pathToFileURL } from 'node:url'
 import type { WeirNode } from '@weir/broker'
-import { ConsoleSource } from '@weir/console-api'
+import { WebConsole } from '@weir/console-api'
 import { type HttpRequest, type LogFields, textResponse } from '@weir/core'
 import { ManualClock } from '@weir/core/memory'
 import { createNodeEnv } from '@weir/core/node'
@@ -15,6 +12,9 @@ import t from 'tap'
 import { until } from '../testing/queue-kit.ts'
 import { GatewayHost } from './gateway-host.ts'
 import { HttpEndpoint } from './http-endpoint.ts'
+
+/** No node starts in these tests, so the console is never loaded. */
+const webConsole = new WebConsole({ version: '1', openRegistry: new GatewayHost('1').openRegistry })
 
 t.test('an address that is taken is a warning, and off is none', async t => {
   const server = createServer()
@@ -31,7 +31,7 @@ t.test('an address that is taken is a warning, and off is none', async t => {
     const { settings } = loadSettings({ assignments: [`weir.http.listen=${address}`] })
     return HttpEndpoint.start(
       { ...env, log },
-      { settings, version: '1', nodeVersion: 'v20', gateway },
+      { settings, version: '1', nodeVersion: 'v20', webConsole, gateway },
     )
   }
   t.equal(await start(`127.0.0.1:${port}`), null)
@@ -70,7 +70,13 @@ t.test('HTTPS has the certificate that the settings name now', async t => {
   }
   const endpoint = await HttpEndpoint.start(
     { ...real, clock },
-    { settings: settingsOf(1), version: '1', nodeVersion: 'v20', gateway: new GatewayHost('1') },
+    {
+      settings: settingsOf(1),
+      version: '1',
+      nodeVersion: 'v20',
+      webConsole,
+      gateway: new GatewayHost('1'),
+    },
   )
   t.teardown(() => endpoint?.close())
   const shown = async () => {
@@ -94,14 +100,6 @@ t.test('HTTPS has the certificate that the settings name now', async t => {
   t.not(await shown(), before)
 })
 
-t.test('pages of the console that could not be read once are read again', async t => {
-  const pagesFile = pathToFileURL(join(t.testdir(), 'pages.json'))
-  const source = new ConsoleSource({ pagesFile, code: '' })
-  await t.rejects(source.pages(), { code: 'ENOENT' })
-  writeFileSync(pagesFile, '{"html":"page","files":{}}')
-  t.match(await source.pages(), { html: 'page' })
-})
-
 t.test('requests that wait for records hold up no other ones', async t => {
   const waiting: (() => void)[] = []
   const site = {
@@ -114,7 +112,7 @@ t.test('requests that wait for records hold up no other ones', async t => {
   const gateway = { isReady: true, open: async () => ({ sites: [site] }) }
   const env = createNodeEnv({ log: { level: 'silent' } })
   const { settings } = loadSettings({ assignments: ['weir.http.listen=127.0.0.1:0'] })
-  const options = { settings, version: '1', nodeVersion: 'v20' }
+  const options = { settings, version: '1', nodeVersion: 'v20', webConsole }
   const endpoint = await HttpEndpoint.start(env, {
     ...options,
     gateway: gateway as unknown as GatewayHost,

@@ -3,7 +3,7 @@
 
 import type { NodeWatcher, WeirNode } from '@weir/broker'
 import { ListenerCertificates, NodePages } from '@weir/broker'
-import { ConsoleSource, consoleSites } from '@weir/console-api'
+import { consoleSites, type WebConsole } from '@weir/console-api'
 import { type Env, errorMessage, type HttpListener, hostBeforePort, isWildcard } from '@weir/core'
 import { NodeProcessProbe, serveHttp } from '@weir/core/node'
 import { type BrokerSettings, hasPasswords, httpListen } from '@weir/settings'
@@ -18,6 +18,7 @@ export interface HttpEndpointOptions {
   readonly version: string
   readonly nodeVersion: string
   readonly gateway: GatewayHost
+  readonly webConsole: WebConsole
 }
 
 /** Those of the start, until there is a node, whose settings may be changed. */
@@ -48,7 +49,7 @@ async function openCertificates(
 export class HttpEndpoint implements NodeWatcher {
   readonly #pages: NodePages
   readonly #probe: NodeProcessProbe
-  readonly #console: ConsoleSource
+  readonly #code: string
   readonly #listener: HttpListener
   readonly #settings: HttpSettings
   readonly #certificates: ListenerCertificates | null
@@ -57,14 +58,14 @@ export class HttpEndpoint implements NodeWatcher {
   private constructor(parts: {
     readonly pages: NodePages
     readonly probe: NodeProcessProbe
-    readonly source: ConsoleSource
+    readonly code: string
     readonly listener: HttpListener
     readonly settings: HttpSettings
     readonly certificates: ListenerCertificates | null
   }) {
     this.#pages = parts.pages
     this.#probe = parts.probe
-    this.#console = parts.source
+    this.#code = parts.code
     this.#listener = parts.listener
     this.#settings = parts.settings
     this.#certificates = parts.certificates
@@ -78,19 +79,16 @@ export class HttpEndpoint implements NodeWatcher {
     const address = httpListen(options.settings)
     if (address === null) return null
     const probe = new NodeProcessProbe()
-    const { version, nodeVersion, gateway } = options
+    const { version, nodeVersion, gateway, webConsole } = options
     const pages = new NodePages({ clock: env.clock, version, nodeVersion, probe })
     const code = env.random.bytes(CODE_BYTES).toString('base64url')
-    const source = new ConsoleSource({
-      pagesFile: new URL('./console-pages.json', import.meta.url),
-      code,
-    })
+    const pagesFile = new URL('./console-pages.json', import.meta.url)
     const settings = new HttpSettings(options.settings)
-    const door = frontDoorOf(env, settings, address.host)
+    const door = frontDoorOf(env, settings, address.host, webConsole)
     const sites = [
       pages.health,
       // The console comes before the index, since browsers share the root path with programs.
-      ...consoleSites(source, door),
+      ...consoleSites({ webConsole, pagesFile, code }, door),
       door.guard(pages, METRICS_RULE),
       door.guard(new GatewayLoader(gateway, pages.index, LASTING), gatewayRule(settings)),
       door.guard(new GatewayLoader(gateway, pages.index), gatewayRule(settings)),
@@ -100,7 +98,7 @@ export class HttpEndpoint implements NodeWatcher {
       const tls = certificates === null ? {} : { tls: () => certificates.current }
       const maxConnections = options.settings.get('weir.http.max.connections')
       const listener = await serveHttp({ ...address, ...tls, maxConnections }, sites, env.log)
-      return new HttpEndpoint({ pages, probe, source, listener, settings, certificates })
+      return new HttpEndpoint({ pages, probe, code, listener, settings, certificates })
     } catch (error) {
       probe.close()
       const where = options.settings.get('weir.http.listen')
@@ -127,8 +125,8 @@ export class HttpEndpoint implements NodeWatcher {
   onStarted(node: WeirNode): void {
     this.#settings.node = node
     this.#pages.onStarted(node)
-    this.#console.onStarted(node)
-    if (node.isBroker && !this.#console.isOff) this.#consoleUrl = this.#urlOf(node)
+    if (node.isBroker && this.#settings.current.get('weir.console.mode') !== 'off')
+      this.#consoleUrl = this.#urlOf(node)
   }
 
   #urlOf(node: WeirNode): string {
@@ -137,7 +135,7 @@ export class HttpEndpoint implements NodeWatcher {
     const { host, port } = this.#listener
     const name = isWildcard(host) ? 'localhost' : hostBeforePort(host)
     const hasUsers = node.listeners.some(each => hasPasswords(current, each.name))
-    const query = hasUsers ? '' : `?code=${this.#console.code}`
+    const query = hasUsers ? '' : `?code=${this.#code}`
     return `${isSecure ? 'https' : 'http'}://${name}:${port}/${query}`
   }
 

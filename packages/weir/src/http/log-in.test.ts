@@ -4,7 +4,6 @@ import crypto from 'node:crypto'
 import { syncBuiltinESMExports } from 'node:module'
 import { WeirNode } from '@weir/broker'
 import { Cluster, createAcls, createTopics, Producer } from '@weir/client'
-import { consoleOf } from '@weir/console-api'
 import { InlineWorkers, MemoryDisk } from '@weir/core/memory'
 import { createNodeEnv, serveHttp } from '@weir/core/node'
 import { SCRAM_MECHANISM_CODES, saltPassword } from '@weir/security'
@@ -265,7 +264,7 @@ t.test('who is logged in is told that the console only shows things', async t =>
 t.test('another machine is told why it sees nothing, and how to log in', async t => {
   const console = await startConsoleNode()
   t.teardown(() => console.stop())
-  const api = await consoleOf(console.node)
+  const api = await console.webConsole.api()
   const response = await api.handle({
     method: 'GET',
     path: '/api/topics',

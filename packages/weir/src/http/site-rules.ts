@@ -2,7 +2,7 @@
 
 import { hostname } from 'node:os'
 import type { WeirNode } from '@weir/broker'
-import { consoleOf } from '@weir/console-api'
+import type { WebConsole } from '@weir/console-api'
 import {
   type Env,
   FrontDoor,
@@ -19,7 +19,12 @@ export interface DoorSources {
   readonly node: WeirNode | null
 }
 
-export function frontDoorOf(env: Env, sources: DoorSources, listenHost: string): FrontDoor {
+export function frontDoorOf(
+  env: Env,
+  sources: DoorSources,
+  listenHost: string,
+  webConsole: WebConsole,
+): FrontDoor {
   const machine = hostname()
   return new FrontDoor(env, {
     ownNames: () => {
@@ -28,11 +33,9 @@ export function frontDoorOf(env: Env, sources: DoorSources, listenHost: string):
       return [machine, listenHost, ...sources.current.get('weir.console.hosts'), ...advertised]
     },
     onAudit: (request, { error, message }) => {
-      const { node, current } = sources
       // An unknown host name is usually a missing setting, and would push real changes out of the list.
-      if (error !== 'FOREIGN_ORIGIN' || !node?.isBroker) return
-      if (current.get('weir.console.mode') === 'off') return
-      const noted = consoleOf(node).then(api => api.noteRefusal(request, message))
+      if (error !== 'FOREIGN_ORIGIN' || !webConsole.isReady || webConsole.isOff) return
+      const noted = webConsole.api().then(api => api.noteRefusal(request, message))
       env.log.background(noted, 'the note of a refused request')
     },
   })

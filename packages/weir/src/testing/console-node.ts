@@ -2,7 +2,7 @@
 
 import { hostname } from 'node:os'
 import { WeirNode } from '@weir/broker'
-import { answerConsoles } from '@weir/console-api'
+import { WebConsole } from '@weir/console-api'
 import type { Env } from '@weir/core'
 import { InlineWorkers, MemoryDisk } from '@weir/core/memory'
 import { createNodeEnv } from '@weir/core/node'
@@ -18,6 +18,7 @@ export interface ApiAnswer {
 
 export interface ConsoleNode {
   readonly node: WeirNode
+  readonly webConsole: WebConsole
   readonly env: Env
   /** The origin of the pages: 'http://127.0.0.1:21001'. */
   readonly origin: string
@@ -59,7 +60,8 @@ export async function startConsoleNode(
     ],
   })
   const gateway = new GatewayHost('1')
-  const options = { settings, version: '1', nodeVersion: 'v20', gateway }
+  const webConsole = new WebConsole({ version: '1', openRegistry: gateway.openRegistry })
+  const options = { settings, version: '1', nodeVersion: 'v20', gateway, webConsole }
   const endpoint = await HttpEndpoint.start(env, options)
   if (endpoint === null) throw new Error('no HTTP listener')
   const onFatal = (error: Error) => {
@@ -71,7 +73,7 @@ export async function startConsoleNode(
     onFatal,
     schemaChecks: gateway.schemaChecks,
   })
-  answerConsoles(node, '1')
+  webConsole.onStarted(node)
   endpoint.onStarted(node)
   gateway.onStarted(node)
   const origin = `http://127.0.0.1:${endpoint.port}`
@@ -93,6 +95,7 @@ export async function startConsoleNode(
   }
   return {
     node,
+    webConsole,
     env,
     origin,
     loginUrl,

@@ -2,16 +2,22 @@
 // see what the registry's own API would show them.
 
 import { type Env, HttpError, scaledToHeap } from '@weir/core'
+import {
+  configFor,
+  contextOf,
+  DEFAULT_CONTEXT,
+  inContext,
+  type RecordSchemas,
+  type Registry,
+  type RegistryState,
+  RestError,
+  type SchemaTopic,
+  Slices,
+  type StoredSchema,
+  type SubjectRights,
+  type Viewer,
+} from '@weir/gateway/inspect'
 import { DataError, jsonPieces, SchemaError } from '@weir/schemas'
-import type { SubjectRights, Viewer } from '../access/subject-rights.ts'
-import { Slices } from '../http/json-slices.ts'
-import { configFor } from '../registry/effective-settings.ts'
-import type { RegistryState } from '../registry/registry-state.ts'
-import type { StoredSchema } from '../registry/registry-types.ts'
-import type { SchemaTopic } from '../registry/schema-topic.ts'
-import { contextOf, DEFAULT_CONTEXT, inContext } from '../registry/subject-name.ts'
-import type { RecordSchemas } from '../rest/record-schemas.ts'
-import { RestError } from '../rest/rest-error.ts'
 
 /** A key or value as it was written, with the header that may name its schema. */
 export interface EncodedData {
@@ -33,7 +39,7 @@ export class SchemaBook {
   readonly #schemas: RecordSchemas
   readonly #rights: SubjectRights
 
-  constructor(env: Env, topic: SchemaTopic, schemas: RecordSchemas, rights: SubjectRights) {
+  constructor(env: Env, { topic, schemas, rights }: Registry) {
     this.#env = env
     this.#topic = topic
     this.#schemas = schemas
