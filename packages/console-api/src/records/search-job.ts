@@ -20,7 +20,6 @@ import {
   RecordsError,
   records,
 } from '@weir/protocol'
-import { ByteFinder } from './byte-finder.ts'
 
 export interface SearchInput {
   readonly window: LogWindow
@@ -79,7 +78,7 @@ export const searchWindow = defineWorkerJob<SearchInput, SearchOutput>({
   run,
 })
 
-/** Synchronous: jobs of one thread share the memory of `finder`. */
+/** Synchronous: jobs of one thread share `readBuffer`. */
 function run(context: WorkerContext, input: SearchInput): SearchOutput {
   const search = new WindowSearch(input)
   try {
@@ -90,9 +89,16 @@ function run(context: WorkerContext, input: SearchInput): SearchOutput {
   return search.output()
 }
 
-const finder = new ByteFinder()
 /** The size of a part: small enough to stay in the cache of the processor. */
 const PART_BYTES = 1024 * 1024
+let readBuffer = Buffer.alloc(0)
+
+/** Returns a buffer that is valid until the next call. Only a buffer up to the size of a part is kept. */
+function roomFor(byteLength: number): Buffer {
+  if (byteLength > PART_BYTES) return Buffer.allocUnsafeSlow(byteLength)
+  if (readBuffer.length < byteLength) readBuffer = Buffer.allocUnsafeSlow(byteLength)
+  return readBuffer.subarray(0, byteLength)
+}
 
 /**
  * Reads the window in parts that begin with a batch. `take` returns the size of the whole batches in a part: 0 if
@@ -107,7 +113,7 @@ function readInParts(
   try {
     let wanted = PART_BYTES
     for (let position = window.fromPosition; position < window.toPosition; ) {
-      const part = finder.room(Math.min(wanted, window.toPosition - position))
+      const part = roomFor(Math.min(wanted, window.toPosition - position))
       let read = 0
       while (read < part.length) {
         const count = file.readSync(part, read, part.length - read, position + read)
@@ -130,8 +136,6 @@ class WindowSearch {
   readonly #filter: Filter
   readonly #literals: readonly Buffer[] | null
   #bytes: Buffer = Buffer.alloc(0)
-  /** The first place of each literal from an offset in the bytes on, or -1. */
-  #seekers: readonly ((from: number) => number)[] = []
   /** The next place of each literal; the end of the bytes if there is none. */
   #places: number[] = []
   /** Oldest first, the newest `maxHits`. */
@@ -153,8 +157,7 @@ class WindowSearch {
   /** Returns how many bytes were whole batches; null: what follows is too new. */
   searchIn(bytes: Buffer): number | null {
     this.#bytes = bytes
-    this.#seekers = this.#literals?.map(text => finder.seek(bytes, text)) ?? []
-    this.#places = this.#seekers.map(() => -1)
+    this.#places = this.#literals?.map(() => -1) ?? []
     let at = 0
     while (at + RECORD_BATCH_HEADER_BYTES <= bytes.length) {
       const size = batchSizeInBytes(bytes, at)
@@ -213,10 +216,10 @@ class WindowSearch {
   /** Whether one of the literals occurs before the end. */
   #mayMatch(from: number, to: number): boolean {
     if (this.#literals === null) return true
-    for (const [index, seek] of this.#seekers.entries()) {
+    for (const [index, literal] of this.#literals.entries()) {
       let place = this.#places[index] as number
       if (place < from) {
-        place = seek(from)
+        place = this.#bytes.indexOf(literal, from)
         if (place < 0) place = this.#bytes.length
         this.#places[index] = place
       }
@@ -288,7 +291,7 @@ function foundHeaders(
   })
 }
 
-export function foundRecord(
+function foundRecord(
   record: DecodedRecord,
   maxValueBytes: number,
   maxHeaders = Number.POSITIVE_INFINITY,
