@@ -74,6 +74,7 @@ export {
   comparePartitions,
   groupLag,
   type PartitionLag,
+  recordLag,
   type TotalLag,
   totalLag,
 } from './admin/group-lag.ts'
@@ -101,6 +102,7 @@ export {
 export {
   NothingToShiftError,
   type PlannedOffset,
+  planOffset,
   planOffsets,
   type ResetTarget,
 } from './admin/offset-plan.ts'

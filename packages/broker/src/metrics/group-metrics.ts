@@ -4,6 +4,7 @@
 // Limits: only the first groups by name have a lag, and a scrape reads a limited number of batches,
 // whose timestamps are cached for the next one.
 
+import { recordLag } from '@weir/client'
 import type { Sample, Samples } from '@weir/core/metrics'
 import type { FetchedGroup, FetchedTopic } from '@weir/groups'
 import {
@@ -129,12 +130,14 @@ async function lagOf(
     if (leader !== undefined && (leader < 0 || partition === undefined)) lag.unknownPartitions++
     if (partition === undefined) continue
     lag.isHere = true
-    // What was deleted meanwhile cannot be read any more.
-    const offset = Math.max(committedOffset, partition.log.logStartOffset)
-    const records = (await partition.consumerEndOffset()) - offset
-    if (records <= 0) continue
+    const { logStartOffset } = partition.log
+    const records = recordLag(committedOffset, await partition.consumerEndOffset(), logStartOffset)
+    if (records === 0) continue
     lag.records += records
-    const timestampMs = await reader.timestampAt(partition, offset)
+    const timestampMs = await reader.timestampAt(
+      partition,
+      Math.max(committedOffset, logStartOffset),
+    )
     if (timestampMs === null) continue
     const ageMs = services.env.clock.nowMs() - timestampMs
     lag.seconds = Math.max(lag.seconds, ageMs / 1_000)

@@ -26,6 +26,14 @@ export interface PartitionLag extends TopicPartition {
   readonly member: GroupMember | null
 }
 
+/**
+ * The number of offsets that a group has yet to read. With `logStartOffset`, records that were
+ * deleted unread do not count; Kafka's tools leave it out and count them.
+ */
+export function recordLag(committed: number, endOffset: number, logStartOffset = 0): number {
+  return Math.max(0, endOffset - Math.max(committed, logStartOffset))
+}
+
 /** All partitions that the group owns or has committed offsets for, by topic and number. */
 export async function groupLag(cluster: Cluster, group: DescribedGroup): Promise<PartitionLag[]> {
   if (group.type === 'share') return await shareGroupLag(cluster, group.groupId)
@@ -56,8 +64,7 @@ export async function groupLag(cluster: Cluster, group: DescribedGroup): Promise
       committed: offset?.offset ?? null,
       committedEpoch: offset?.leaderEpoch ?? -1,
       endOffset,
-      lag:
-        offset === undefined || endOffset === null ? null : Math.max(0, endOffset - offset.offset),
+      lag: offset === undefined || endOffset === null ? null : recordLag(offset.offset, endOffset),
       gap: gapOf(ends[index]),
       member: owners.get(partitionKey({ topic, partition })) ?? null,
     }

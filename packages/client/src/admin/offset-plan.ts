@@ -63,15 +63,30 @@ export async function planOffsets(
     const from = current.get(partitionKey(reset)) ?? null
     const first = firsts.get(reset) ?? 0
     const end = ends.get(reset) ?? 0
-    const wanted = wantedOffset(target, { from, first, end, byTime: byTime.get(reset) ?? -1 })
-    return { topic, partition, from, wanted, to: Math.min(Math.max(wanted ?? end, first), end) }
+    const planned = planOffset(target, { from, first, end, byTime: byTime.get(reset) ?? -1 })
+    return { topic, partition, from, ...planned }
   })
 }
 
-function wantedOffset(
+export interface KnownOffsets {
+  /** The committed offset, or null if there is none. */
+  readonly from: number | null
+  readonly first: number
+  readonly end: number
+  /** For a 'time' target, the first offset that is not older; -1 if there is none. */
+  readonly byTime: number
+}
+
+/** Plans one partition from offsets that the caller has looked up. */
+export function planOffset(
   target: ResetTarget,
-  known: { from: number | null; first: number; end: number; byTime: number },
-): number | null {
+  known: KnownOffsets,
+): Pick<PlannedOffset, 'wanted' | 'to'> {
+  const wanted = wantedOffset(target, known)
+  return { wanted, to: Math.min(Math.max(wanted ?? known.end, known.first), known.end) }
+}
+
+function wantedOffset(target: ResetTarget, known: KnownOffsets): number | null {
   switch (target.kind) {
     case 'earliest':
       return known.first

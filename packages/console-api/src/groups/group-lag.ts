@@ -2,6 +2,7 @@
 // committed counts as unread: leaving it out would show 0 where thousands wait.
 
 import { committedOffsets, listGroups, type Services } from '@weir/broker/inspect'
+import { recordLag } from '@weir/client'
 import type { ApiCall } from '../call/api-call.ts'
 import { type GroupMember, membersOf } from './group-members.ts'
 import { type Position, type PositionQuestion, positionsOf } from './positions.ts'
@@ -104,8 +105,7 @@ function lagOf(
   { start, end, timeMs, isDrained = false }: Position,
   readers: ReadonlyMap<string, GroupMember>,
 ): PartitionLag {
-  const from = Math.max(start, offset ?? start)
-  const records = isDrained ? 0 : Math.max(0, end - from)
+  const records = isDrained ? 0 : recordLag(offset ?? start, end, start)
   const isBehind = records > 0 && timeMs >= 0
   const retentionMs = isBehind ? retentionOf(call.services, topic) : NO_RETENTION
   return {

@@ -3,6 +3,7 @@
 // waits on this node until the last member has left.
 
 import { listGroups } from '@weir/broker/inspect'
+import { planOffset, type ResetTarget } from '@weir/client'
 import type { HttpResponse } from '@weir/core'
 import { offsetCommitApi, offsetDeleteApi } from '@weir/protocol'
 import { type ApiCall, json, throwKafkaError, type Undo } from '../call/api-call.ts'
@@ -164,41 +165,49 @@ async function movesOf(call: ApiCall, group: GroupLag, fields: Fields): Promise<
       `the offsets of ${gap.topic}/${gap.partition} are unknown: it has no leader that responds`,
     )
   }
-  const each = (target: (lag: PartitionLag) => number) =>
-    chosen.map(lag => {
-      const offset = Math.min(lag.end, Math.max(lag.start, target(lag)))
-      return { topic: lag.topic, partition: lag.partition, from: lag.committed, to: offset }
-    })
+  if (to === 'offsets') return offsetsIn(call, group, fields)
+  const target = targetOf(to, fields)
+  const byTime = target.kind === 'time' ? await offsetsAt(call, chosen, target.timestampMs) : []
+  return chosen.map(({ topic, partition, committed, start, end }, index) => {
+    // A partition without a committed offset is shifted from its first record.
+    const known = { from: committed ?? start, first: start, end, byTime: byTime[index] ?? -1 }
+    return { topic, partition, from: committed, to: planOffset(target, known).to }
+  })
+}
+
+function targetOf(to: string, fields: Fields): ResetTarget {
   switch (to) {
     case 'start':
-      return each(({ start }) => start)
+      return { kind: 'earliest' }
     case 'end':
-      return each(({ end }) => end)
-    case 'by': {
-      const by = wholeNumber(fields['by'], 'by')
-      return each(({ committed, start }) => (committed ?? start) + by)
-    }
-    case 'offset': {
-      const offset = wholeNumber(fields['offset'], 'offset')
-      return each(() => offset)
-    }
-    case 'time': {
-      const thenMs = wholeNumber(fields['timeMs'], 'timeMs')
-      const questions = chosen.map(({ topic: name, partition: index }) => {
-        return { topic: name, partition: index, offset: null, thenMs }
-      })
-      const positions = await positionsOf(call, questions)
-      if (positions.includes(null)) {
-        throw new ApiError(503, 'NO_LEADER', 'not every partition can be asked for its offsets now')
-      }
-      const offsets = new Map(chosen.map((lag, index) => [lag, positions[index]?.offsetThen]))
-      return each(lag => offsets.get(lag) ?? lag.end)
-    }
-    case 'offsets':
-      return offsetsIn(call, group, fields)
+      return { kind: 'latest' }
+    case 'by':
+      return { kind: 'shift', by: wholeNumber(fields['by'], 'by') }
+    case 'offset':
+      return { kind: 'offset', offset: wholeNumber(fields['offset'], 'offset') }
+    case 'time':
+      return { kind: 'time', timestampMs: wholeNumber(fields['timeMs'], 'timeMs') }
     default:
       throw invalid("'to' is time, start, end, by, offset or offsets")
   }
+}
+
+/** The first offset of each partition that is not older than the time. */
+async function offsetsAt(
+  call: ApiCall,
+  partitions: readonly PartitionLag[],
+  thenMs: number,
+): Promise<number[]> {
+  const questions = partitions.map(({ topic, partition }) => ({
+    topic,
+    partition,
+    offset: null,
+    thenMs,
+  }))
+  return (await positionsOf(call, questions)).map(position => {
+    if (position !== null) return position.offsetThen ?? -1
+    throw new ApiError(503, 'NO_LEADER', 'not every partition can be asked for its offsets now')
+  })
 }
 
 /** `[topic, partition, offset]`, and perhaps the id of the topic: another one of its name is left alone. */
