@@ -10,10 +10,11 @@ import {
 } from '@weir/protocol'
 import fc from 'fast-check'
 import t from 'tap'
+import type { GroupEffects } from './effects.ts'
 import type { FetchedGroup } from './group-offsets.ts'
 import type { GroupShard } from './group-shard.ts'
 import { NO_TOPICS, ShardHarness } from './testing/shard-harness.ts'
-import { DEFAULT_GROUPS_CONFIG, type GroupEffects } from './types.ts'
+import { DEFAULT_GROUPS_CONFIG } from './types.ts'
 
 const GROUP = 'g'
 const TOPIC_ID = 'topic________________A'

@@ -2,9 +2,10 @@ import { MemoryBudget } from '@weir/core'
 import { SimRandom } from '@weir/core/sim'
 import { errorName } from '@weir/protocol'
 import t from 'tap'
+import type { GroupEffects } from './effects.ts'
 import { GroupShard } from './group-shard.ts'
 import { NO_TOPICS, ShardHarness } from './testing/shard-harness.ts'
-import { DEFAULT_GROUPS_CONFIG, type GroupEffects } from './types.ts'
+import { DEFAULT_GROUPS_CONFIG } from './types.ts'
 
 const LIMIT_BYTES = 100_000
 const CONFIG = { ...DEFAULT_GROUPS_CONFIG, initialRebalanceDelayMs: 0 }

@@ -14,11 +14,12 @@ import {
 } from '@weir/protocol'
 import fc from 'fast-check'
 import t from 'tap'
+import type { GroupEffects } from './effects.ts'
 import type { FetchedGroup } from './group-offsets.ts'
 import type { GroupShard } from './group-shard.ts'
 import { type Answer, NO_TOPICS, ShardHarness } from './testing/shard-harness.ts'
 import { encodeSubscription } from './testing/subscriptions.ts'
-import { DEFAULT_GROUPS_CONFIG, type GroupEffects } from './types.ts'
+import { DEFAULT_GROUPS_CONFIG } from './types.ts'
 
 const GROUP = 'g'
 const PARTITIONS = 6

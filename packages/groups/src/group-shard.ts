@@ -31,6 +31,7 @@ import { MigratingMembers } from './consumer/migrating-members.ts'
 import { allowsUpgrade, upgradeDraft } from './consumer/migration.ts'
 import { knownAssignors } from './consumer/target.ts'
 import { describeClassicGroup, listGroups } from './describe.ts'
+import { type GroupEffects, noEffects, replyOnly } from './effects.ts'
 import { type GroupBudgets, GroupMemory } from './group-memory.ts'
 import { GroupOffsets } from './group-offsets.ts'
 import type { Group } from './group-types.ts'
@@ -43,14 +44,7 @@ import { ShareGroups } from './shares/share-groups.ts'
 import { StreamsGroups } from './streams/streams-groups.ts'
 import { StreamsRequests } from './streams/streams-requests.ts'
 import { Timers } from './timers.ts'
-import {
-  type GroupEffects,
-  type GroupsConfig,
-  noEffects,
-  type RequestContext,
-  replyOnly,
-  type TopicsView,
-} from './types.ts'
+import type { GroupsConfig, RequestContext, TopicsView } from './types.ts'
 import { type DeletedTopic, LOOK_AGAIN_MS, removeGroup, Upkeep } from './upkeep.ts'
 
 export class GroupShard {

@@ -18,7 +18,6 @@ export type { StreamsHeartbeatReply } from './streams/heartbeat-response.ts'
 export type { PlannedTopic } from './streams/topic-plan.ts'
 export type {
   ConsumerGroupsConfig,
-  GroupEffects,
   GroupsConfig,
   MigrationPolicy,
   RequestContext,

@@ -2,8 +2,8 @@
 // heartbeat for a session, or does not do in time what it was asked to.
 
 import type { MemberState } from './consumer/consumer-member.ts'
+import type { GroupEffects } from './effects.ts'
 import type { Timer, Timers } from './timers.ts'
-import type { GroupEffects } from './types.ts'
 
 /** The delay before the removal of a member is tried again, after the log refused it. */
 const FENCE_RETRY_MS = 1000

@@ -4,8 +4,8 @@
 // decision about a group writes.
 
 import { textBytes } from '@weir/core'
-import type { MemberProtocol } from './classic/classic-member.ts'
 import { subscribedTopicCount } from './classic/subscription.ts'
+import type { MemberProtocol } from './types.ts'
 
 const GROUP_BYTES = 1_300
 const OFFSET_BYTES = 200

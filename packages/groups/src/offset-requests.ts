@@ -11,6 +11,7 @@ import {
 import type { ClassicGroups } from './classic/classic-groups.ts'
 import { type CommitCheck, fetchError } from './consumer/member-check.ts'
 import { ownerOf } from './describe.ts'
+import { type GroupEffects, noEffects, replyOnly } from './effects.ts'
 import type { GroupMemory } from './group-memory.ts'
 import {
   commitRefused,
@@ -22,13 +23,7 @@ import type { Group } from './group-types.ts'
 import { checkMemberCommit } from './member-commit.ts'
 import { groupBytes, pendingOffsetBytes } from './memory-estimates.ts'
 import { checkTransactionalCommit } from './transactional-commit.ts'
-import {
-  type GroupEffects,
-  noEffects,
-  type RequestContext,
-  replyOnly,
-  type TopicsView,
-} from './types.ts'
+import type { RequestContext, TopicsView } from './types.ts'
 
 /** Since this version OffsetCommit returns an error for a missing group. */
 const COMMIT_GROUP_NOT_FOUND_VERSION = 9

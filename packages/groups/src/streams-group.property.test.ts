@@ -7,11 +7,12 @@ import { assertProperty } from '@weir/core/testing'
 import { errorName, type OffsetCommitResponse } from '@weir/protocol'
 import fc from 'fast-check'
 import t from 'tap'
+import type { GroupEffects } from './effects.ts'
 import type { GroupShard } from './group-shard.ts'
 import type { StreamsHeartbeatReply } from './streams/heartbeat-response.ts'
 import { NO_TOPICS, ShardHarness } from './testing/shard-harness.ts'
 import { streamsHeartbeatOf } from './testing/streams.ts'
-import { DEFAULT_GROUPS_CONFIG, DEFAULT_STREAMS_SETTINGS, type GroupEffects } from './types.ts'
+import { DEFAULT_GROUPS_CONFIG, DEFAULT_STREAMS_SETTINGS } from './types.ts'
 
 const GROUP = 'g'
 /** A stateful subtopology and a stateless one. */

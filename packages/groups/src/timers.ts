@@ -2,7 +2,7 @@
 // earliest of them. The object that a deadline concerns has to cancel it.
 
 import { type Deadline, DeadlineQueue } from '@weir/core'
-import type { GroupEffects } from './types.ts'
+import type { GroupEffects } from './effects.ts'
 
 export type OnDeadline = (nowMs: number, effects: GroupEffects) => void
 export type Timer = Deadline<OnDeadline>

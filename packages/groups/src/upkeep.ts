@@ -4,13 +4,14 @@
 
 import { GroupDraft } from './consumer/group-draft.ts'
 import { ownerOf } from './describe.ts'
+import type { GroupEffects } from './effects.ts'
 import type { GroupOffsets } from './group-offsets.ts'
 import type { Group } from './group-types.ts'
 import type { Offsets } from './offsets.ts'
 import type { GroupRecord } from './records.ts'
 import { StreamsDraft } from './streams/streams-draft.ts'
 import type { Timers } from './timers.ts'
-import type { GroupEffects, GroupsConfig } from './types.ts'
+import type { GroupsConfig } from './types.ts'
 
 /**
  * The number of groups per turn that are checked for expired offsets, and the pause before the next

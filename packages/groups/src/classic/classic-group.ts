@@ -10,7 +10,8 @@ import { assert, type MemoryAccount, textBytes } from '@weir/core'
 import { classicMemberBytes, pendingMemberBytes } from '../memory-estimates.ts'
 import type { GroupMetadata } from '../records.ts'
 import type { Timer } from '../timers.ts'
-import { ClassicMember, EMPTY_BYTES, type MemberProtocol, type Waiting } from './classic-member.ts'
+import type { MemberProtocol } from '../types.ts'
+import { ClassicMember, EMPTY_BYTES, type Waiting } from './classic-member.ts'
 import { CONSUMER_PROTOCOL_TYPE, subscribedTopicsOf } from './subscription.ts'
 
 export type ClassicState =

@@ -12,16 +12,11 @@ import {
   type SyncGroupRequest,
 } from '@weir/protocol'
 import { copyBytes } from '../copy-bytes.ts'
+import { type GroupEffects, noEffects, replyOnly } from '../effects.ts'
 import { classicMemberBytes } from '../memory-estimates.ts'
 import type { GroupMetadata } from '../records.ts'
 import type { Timers } from '../timers.ts'
-import {
-  type GroupEffects,
-  type GroupsConfig,
-  noEffects,
-  type RequestContext,
-  replyOnly,
-} from '../types.ts'
+import type { GroupsConfig, RequestContext } from '../types.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { type ClassicMember, EMPTY_BYTES } from './classic-member.ts'
 import { ClassicJoin } from './join.ts'

@@ -2,15 +2,7 @@
 
 import { copyBytes } from '../copy-bytes.ts'
 import type { Timer } from '../timers.ts'
-
-/**
- * An assignment strategy that a member supports, with its subscription in the format of that
- * strategy.
- */
-export interface MemberProtocol {
-  readonly name: string
-  readonly metadata: Buffer
-}
+import type { MemberProtocol } from '../types.ts'
 
 export const EMPTY_BYTES = Buffer.alloc(0)
 

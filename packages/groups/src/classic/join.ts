@@ -4,13 +4,8 @@
 
 import type { Random } from '@weir/core'
 import type { JoinGroupRequest } from '@weir/protocol'
-import {
-  type GroupEffects,
-  type GroupsConfig,
-  noEffects,
-  type RequestContext,
-  replyOnly,
-} from '../types.ts'
+import { type GroupEffects, noEffects, replyOnly } from '../effects.ts'
+import type { GroupsConfig, RequestContext } from '../types.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { ClassicMember, copyProtocols, EMPTY_BYTES } from './classic-member.ts'
 import { memberIdFor } from './member-id.ts'

@@ -2,8 +2,9 @@
 // limit the wait, and handles members that do not return.
 
 import type { ErrorName } from '@weir/protocol'
+import type { GroupEffects } from '../effects.ts'
 import type { Timers } from '../timers.ts'
-import { type GroupEffects, type GroupsConfig, NEW_MEMBER_JOIN_TIMEOUT_MS } from '../types.ts'
+import { type GroupsConfig, NEW_MEMBER_JOIN_TIMEOUT_MS } from '../types.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { type ClassicMember, EMPTY_BYTES } from './classic-member.ts'
 import { joined, joinFailed, syncFailed } from './responses.ts'

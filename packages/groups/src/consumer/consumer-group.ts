@@ -16,17 +16,10 @@ import {
   INITIAL_ASSIGNMENT,
   newMember,
 } from './consumer-member.ts'
+import type { ResolvedRegex } from './consumer-records.ts'
 import { NO_PARTITIONS, type OwnedPartitions, type PartitionSet } from './partitions.ts'
 
 export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable'
-
-/** The topics that a pattern matched when it was last evaluated. */
-export interface ResolvedRegex {
-  readonly topics: ReadonlySet<string>
-  /** Increases with each change of the topics that the pattern was matched with. */
-  readonly version: number
-  readonly timestampMs: number
-}
 
 export class ConsumerGroup {
   readonly kind = 'consumer'

@@ -7,16 +7,11 @@
 
 import { type Random, randomUuid } from '@weir/core'
 import type { ConsumerGroupHeartbeatRequest } from '@weir/protocol'
+import { type GroupEffects, replyOnly } from '../effects.ts'
 import type { GroupMemory } from '../group-memory.ts'
 import { MemberTimers } from '../member-timers.ts'
 import type { Timers } from '../timers.ts'
-import {
-  type GroupEffects,
-  type GroupsConfig,
-  type RequestContext,
-  replyOnly,
-  type TopicsView,
-} from '../types.ts'
+import type { GroupsConfig, RequestContext, TopicsView } from '../types.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import {
   type ConsumerMember,

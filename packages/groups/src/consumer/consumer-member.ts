@@ -1,7 +1,7 @@
 // One member of a consumer group (KIP-848): what it reported, and what it was assigned. Values are
 // replaced and never edited; only replay sets them.
 
-import type { MemberProtocol } from '../classic/classic-member.ts'
+import type { MemberProtocol } from '../types.ts'
 import { NOTHING_OWNED, type OwnedPartitions } from './partitions.ts'
 
 /** Set for a member that uses the classic protocol in a consumer group (online migration). */

@@ -9,7 +9,6 @@ import {
   recordTypeOf,
 } from '@weir/protocol'
 import { copyBytes } from '../copy-bytes.ts'
-import type { ResolvedRegex } from './consumer-group.ts'
 import type { ConsumerMemberMetadata, CurrentAssignment, MemberState } from './consumer-member.ts'
 import {
   OwnedBuilder,
@@ -17,6 +16,14 @@ import {
   type PartitionSet,
   PartitionSetBuilder,
 } from './partitions.ts'
+
+/** The topics that a pattern matched when it was last evaluated. */
+export interface ResolvedRegex {
+  readonly topics: ReadonlySet<string>
+  /** Increases with each change of the topics that the pattern was matched with. */
+  readonly version: number
+  readonly timestampMs: number
+}
 
 export interface ConsumerMetadataRecord {
   readonly kind: 'consumer-metadata'

@@ -9,9 +9,9 @@ import {
   decodeVersioned,
   encodeVersioned,
 } from '@weir/protocol'
-import { EMPTY_BYTES, type MemberProtocol } from '../classic/classic-member.ts'
+import { EMPTY_BYTES } from '../classic/classic-member.ts'
 import { copyBytes } from '../copy-bytes.ts'
-import type { TopicsView } from '../types.ts'
+import type { MemberProtocol, TopicsView } from '../types.ts'
 import type { ClassicSide } from './consumer-member.ts'
 import {
   OwnedBuilder,

@@ -3,13 +3,14 @@
 
 import { assert } from '@weir/core'
 import type { GroupRecord } from '../records.ts'
-import type { ConsumerGroup, ResolvedRegex } from './consumer-group.ts'
+import type { ConsumerGroup } from './consumer-group.ts'
 import {
   type ConsumerMember,
   type ConsumerMemberMetadata,
   type CurrentAssignment,
   INITIAL_ASSIGNMENT,
 } from './consumer-member.ts'
+import type { ResolvedRegex } from './consumer-records.ts'
 import { NO_PARTITIONS, type OwnedPartitions, type PartitionSet } from './partitions.ts'
 
 export class GroupDraft {

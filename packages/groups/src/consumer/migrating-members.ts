@@ -17,14 +17,9 @@ import {
 import { copyProtocols } from '../classic/classic-member.ts'
 import { heartbeatAnswer, joinFailed, syncFailed } from '../classic/responses.ts'
 import { CONSUMER_PROTOCOL_TYPE } from '../classic/subscription.ts'
+import { type GroupEffects, replyOnly } from '../effects.ts'
 import type { GroupMemory } from '../group-memory.ts'
-import {
-  type GroupEffects,
-  type GroupsConfig,
-  type RequestContext,
-  replyOnly,
-  type TopicsView,
-} from '../types.ts'
+import type { GroupsConfig, RequestContext, TopicsView } from '../types.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerGroups } from './consumer-groups.ts'
 import { type ConsumerMember, type ConsumerMemberMetadata, newMember } from './consumer-member.ts'

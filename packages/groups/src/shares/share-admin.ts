@@ -3,12 +3,13 @@
 // changed, and says here what became of it.
 
 import { errorCode, type ListGroupsRequest, type ShareGroupDescribeResponse } from '@weir/protocol'
-import { type GroupEffects, replyOnly, type TopicsView } from '../types.ts'
+import { type GroupEffects, replyOnly } from '../effects.ts'
+import type { TopicsView } from '../types.ts'
 import { ShareDraft } from './share-draft.ts'
-import type { NamedPartitions, ShareGroup } from './share-group.ts'
+import type { ShareGroup } from './share-group.ts'
 import type { ShareGroups } from './share-groups.ts'
 import type { ShareProblem } from './share-heartbeat.ts'
-import type { ShareGroupRecord } from './share-records.ts'
+import type { NamedPartitions, ShareGroupRecord } from './share-records.ts'
 import { type PartitionId, withoutTopics, withPartitions } from './state-partitions.ts'
 
 type Described = ShareGroupDescribeResponse['groups'][number]

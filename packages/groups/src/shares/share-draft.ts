@@ -3,14 +3,8 @@
 
 import type { PartitionSet } from '../consumer/partitions.ts'
 import type { GroupRecord } from '../records.ts'
-import {
-  NEW_SHARE_MEMBER,
-  type ShareAssignment,
-  type ShareGroup,
-  type ShareMember,
-  type ShareMemberMetadata,
-  type StatePartitions,
-} from './share-group.ts'
+import { NEW_SHARE_MEMBER, type ShareGroup, type ShareMember } from './share-group.ts'
+import type { ShareAssignment, ShareMemberMetadata, StatePartitions } from './share-records.ts'
 
 export class ShareDraft {
   readonly group: ShareGroup

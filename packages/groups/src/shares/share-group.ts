@@ -7,36 +7,11 @@
 
 import { NO_PARTITIONS, type PartitionSet } from '../consumer/partitions.ts'
 import type { Timer } from '../timers.ts'
-
-export interface ShareMemberMetadata {
-  readonly rackId: string | null
-  readonly clientId: string
-  readonly clientHost: string
-  /** Sorted, without duplicates. */
-  readonly subscribedTopicNames: readonly string[]
-}
-
-export interface ShareAssignment {
-  readonly memberEpoch: number
-  readonly previousMemberEpoch: number
-  readonly assigned: PartitionSet
-}
+import type { ShareAssignment, ShareMemberMetadata, StatePartitions } from './share-records.ts'
 
 export interface ShareMember {
   readonly metadata: ShareMemberMetadata
   readonly current: ShareAssignment
-}
-
-/** Topic id -> name and partitions. */
-export type NamedPartitions = ReadonlyMap<
-  string,
-  { readonly name: string; readonly partitions: ReadonlySet<number> }
->
-
-/** Which partitions have a state at the share coordinator. Only initialised ones are assigned. */
-export interface StatePartitions {
-  readonly initializing: NamedPartitions
-  readonly initialized: NamedPartitions
 }
 
 export const NO_STATE_PARTITIONS: StatePartitions = Object.freeze({

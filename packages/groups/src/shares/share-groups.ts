@@ -8,17 +8,12 @@ import type { ShareGroupHeartbeatRequest } from '@weir/protocol'
 import { JOIN_EPOCH, LEAVE_EPOCH, sameNames } from '../consumer/consumer-member.ts'
 import { NO_PARTITIONS, samePartitions } from '../consumer/partitions.ts'
 import { hashOfNames } from '../consumer/subscribed-topics.ts'
+import { type GroupEffects, replyOnly } from '../effects.ts'
 import type { GroupMemory } from '../group-memory.ts'
 import type { Timers } from '../timers.ts'
-import {
-  type GroupEffects,
-  type GroupsConfig,
-  type RequestContext,
-  replyOnly,
-  type TopicsView,
-} from '../types.ts'
+import type { GroupsConfig, RequestContext, TopicsView } from '../types.ts'
 import { ShareDraft } from './share-draft.ts'
-import { NEW_SHARE_MEMBER, ShareGroup, type ShareMemberMetadata } from './share-group.ts'
+import { NEW_SHARE_MEMBER, ShareGroup } from './share-group.ts'
 import {
   type InitializeRequest,
   memberProblem,
@@ -29,7 +24,7 @@ import {
   shareRequestProblem,
   unknownShareMember,
 } from './share-heartbeat.ts'
-import type { ShareGroupRecord } from './share-records.ts'
+import type { ShareGroupRecord, ShareMemberMetadata } from './share-records.ts'
 import { updateShareTarget } from './share-target.ts'
 import {
   type PartitionId,

@@ -7,7 +7,8 @@ import {
   type ShareGroupHeartbeatResponse,
 } from '@weir/protocol'
 import { JOIN_EPOCH, LEAVE_EPOCH } from '../consumer/consumer-member.ts'
-import type { ShareAssignment, ShareGroup } from './share-group.ts'
+import type { ShareGroup } from './share-group.ts'
+import type { ShareAssignment } from './share-records.ts'
 import { topicPartitionsOf } from './share-records.ts'
 import type { StateToInitialize } from './state-partitions.ts'
 

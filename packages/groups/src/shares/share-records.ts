@@ -9,12 +9,32 @@ import {
   recordTypeOf,
 } from '@weir/protocol'
 import { type PartitionSet, PartitionSetBuilder } from '../consumer/partitions.ts'
-import type {
-  NamedPartitions,
-  ShareAssignment,
-  ShareMemberMetadata,
-  StatePartitions,
-} from './share-group.ts'
+
+export interface ShareMemberMetadata {
+  readonly rackId: string | null
+  readonly clientId: string
+  readonly clientHost: string
+  /** Sorted, without duplicates. */
+  readonly subscribedTopicNames: readonly string[]
+}
+
+export interface ShareAssignment {
+  readonly memberEpoch: number
+  readonly previousMemberEpoch: number
+  readonly assigned: PartitionSet
+}
+
+/** Topic id -> name and partitions. */
+export type NamedPartitions = ReadonlyMap<
+  string,
+  { readonly name: string; readonly partitions: ReadonlySet<number> }
+>
+
+/** Which partitions have a state at the share coordinator. Only initialised ones are assigned. */
+export interface StatePartitions {
+  readonly initializing: NamedPartitions
+  readonly initialized: NamedPartitions
+}
 
 const {
   shareGroupCurrentMemberAssignment,

@@ -3,7 +3,8 @@
 // when its state is there.
 
 import type { TopicsView } from '../types.ts'
-import type { NamedPartitions, ShareMember, StatePartitions } from './share-group.ts'
+import type { ShareMember } from './share-group.ts'
+import type { NamedPartitions, StatePartitions } from './share-records.ts'
 
 /** The state of one partition that is to be made. */
 export interface StateToInitialize {

@@ -3,13 +3,14 @@
 
 import { assert } from '@weir/core'
 import type { GroupRecord } from '../records.ts'
-import type { StreamsGroup, StreamsGroupMetadata } from './streams-group.ts'
+import type { StreamsGroup } from './streams-group.ts'
 import {
   type CurrentTasks,
   INITIAL_TASKS,
   type StreamsMember,
   type StreamsMemberMetadata,
 } from './streams-member.ts'
+import type { StreamsGroupMetadata } from './streams-records.ts'
 import { hasTask, NO_TASKS, type TaskRole, type Tasks } from './tasks.ts'
 import type { Topology } from './topology.ts'
 

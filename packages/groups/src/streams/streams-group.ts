@@ -14,6 +14,7 @@ import {
   type StreamsMember,
   type StreamsMemberMetadata,
 } from './streams-member.ts'
+import type { StreamsGroupMetadata } from './streams-records.ts'
 import { NO_TASKS, TASK_ROLES, type Tasks } from './tasks.ts'
 import type { TopicPlan } from './topic-plan.ts'
 import { readerOf, type Topology } from './topology.ts'
@@ -24,20 +25,6 @@ export type StreamsGroupState = 'Empty' | 'NotReady' | 'Assigning' | 'Reconcilin
 const FIRST_EPOCH = 1
 /** No topology has been found to have all its topics. */
 export const NOT_VALIDATED = -1
-
-/** The durable state of the group itself. */
-export interface StreamsGroupMetadata {
-  readonly epoch: number
-  /** Over the topics that the topology needs, with their partitions. */
-  readonly metadataHash: bigint
-  /** The epoch of the last topology whose topics all existed, or NOT_VALIDATED. */
-  readonly validatedTopologyEpoch: number
-  /** The settings that the target depends on, sorted by key. */
-  readonly assignmentConfigs: readonly { readonly key: string; readonly value: string }[]
-  /** Kept for brokers with a plugin for topology descriptions; -1 without one. */
-  readonly storedDescriptionTopologyEpoch: number
-  readonly failedDescriptionTopologyEpoch: number
-}
 
 export const FIRST_METADATA: StreamsGroupMetadata = Object.freeze({
   epoch: FIRST_EPOCH,

@@ -6,18 +6,12 @@
 
 import type { StreamsGroupHeartbeatRequest } from '@weir/protocol'
 import { JOIN_EPOCH, LEAVE_EPOCH, STATIC_LEAVE_EPOCH } from '../consumer/consumer-member.ts'
+import { type GroupEffects, replyOnly } from '../effects.ts'
 import type { GroupMemory } from '../group-memory.ts'
 import { MemberTimers } from '../member-timers.ts'
 import { valueBytes } from '../memory-estimates.ts'
 import type { Timers } from '../timers.ts'
-import {
-  type GroupEffects,
-  type GroupsConfig,
-  type RequestContext,
-  replyOnly,
-  type StreamsGroupSettings,
-  type TopicsView,
-} from '../types.ts'
+import type { GroupsConfig, RequestContext, StreamsGroupSettings, TopicsView } from '../types.ts'
 import { refreshEpoch, refreshTopology } from './group-refresh.ts'
 import { invalid, type Problem, reportedOffsets, reportedTasks } from './heartbeat-request.ts'
 import { hasLeft, respond, streamsHeartbeatFailed } from './heartbeat-response.ts'

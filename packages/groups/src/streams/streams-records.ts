@@ -10,7 +10,6 @@ import {
 } from '@weir/protocol'
 import type { MemberState } from '../consumer/consumer-member.ts'
 import { OwnedBuilder, type OwnedPartitions } from '../consumer/partitions.ts'
-import type { StreamsGroupMetadata } from './streams-group.ts'
 import type { CurrentTasks, StreamsMemberMetadata } from './streams-member.ts'
 import {
   compareTexts,
@@ -21,6 +20,20 @@ import {
   wireTasks,
 } from './tasks.ts'
 import type { Topology } from './topology.ts'
+
+/** The durable state of the group itself. */
+export interface StreamsGroupMetadata {
+  readonly epoch: number
+  /** Over the topics that the topology needs, with their partitions. */
+  readonly metadataHash: bigint
+  /** The epoch of the last topology whose topics all existed, or NOT_VALIDATED. */
+  readonly validatedTopologyEpoch: number
+  /** The settings that the target depends on, sorted by key. */
+  readonly assignmentConfigs: readonly { readonly key: string; readonly value: string }[]
+  /** Kept for brokers with a plugin for topology descriptions; -1 without one. */
+  readonly storedDescriptionTopologyEpoch: number
+  readonly failedDescriptionTopologyEpoch: number
+}
 
 interface OfGroup<Kind extends string, Value> {
   readonly kind: Kind

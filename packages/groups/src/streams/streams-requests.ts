@@ -3,9 +3,10 @@
 
 import type { ErrorName, StreamsGroupHeartbeatRequest } from '@weir/protocol'
 import { JOIN_EPOCH } from '../consumer/consumer-member.ts'
+import { type GroupEffects, replyOnly } from '../effects.ts'
 import type { Group } from '../group-types.ts'
 import type { GroupRecord } from '../records.ts'
-import { type GroupEffects, type GroupsConfig, type RequestContext, replyOnly } from '../types.ts'
+import type { GroupsConfig, RequestContext } from '../types.ts'
 import { describeNoStreamsGroup, describeStreamsGroup } from './describe-streams.ts'
 import { requestProblem } from './heartbeat-request.ts'
 import { streamsHeartbeatFailed } from './heartbeat-response.ts'

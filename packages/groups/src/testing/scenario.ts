@@ -5,11 +5,11 @@
 import { type Random, ZERO_UUID } from '@weir/core'
 import type { Step } from '@weir/core/testing'
 import { errorName } from '@weir/protocol'
+import type { GroupEffects } from '../effects.ts'
 import { decodeGroupRecord } from '../records.ts'
 import {
   type ConsumerGroupsConfig,
   DEFAULT_GROUPS_CONFIG,
-  type GroupEffects,
   type GroupsConfig,
   type MigrationPolicy,
   type RequestContext,

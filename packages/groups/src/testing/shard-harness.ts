@@ -3,9 +3,10 @@
 // only.
 
 import { assert, type Random } from '@weir/core'
+import type { GroupEffects } from '../effects.ts'
 import { GroupShard } from '../group-shard.ts'
 import { decodeGroupRecord, encodeGroupRecord, type RecordBytes } from '../records.ts'
-import type { GroupEffects, GroupsConfig, TopicsView } from '../types.ts'
+import type { GroupsConfig, TopicsView } from '../types.ts'
 
 export const NO_TOPICS: TopicsView = {
   topicId: () => null,
