@@ -53,7 +53,7 @@ const ALLOWED = {
   console: [],
   bench: ['core', 'protocol', 'client'],
   cli: ['core', 'settings', 'protocol', 'client', 'log', 'quorum', 'bench', 'schemas'],
-  'kafka-tools': ['core', 'settings', 'protocol', 'client', 'log', 'quorum', 'cli'],
+  'kafka-tools': ['core', 'settings', 'protocol', 'security', 'client', 'log', 'quorum', 'cli'],
   weir: [
     'core',
     'settings',

@@ -27,7 +27,7 @@ import {
   recordTypeOf,
 } from './internal-topics/topic-record.ts'
 import { DecodeError } from './reader.ts'
-import { hasWholeGolden, WHOLE_GOLDEN } from './testing/golden.ts'
+import { hasWholeGolden, KRAFT_ONLY, WHOLE_GOLDEN } from './testing/golden.ts'
 import { decodeVersioned, encodeVersioned } from './versioned.ts'
 
 t.test('the response to ApiVersions has the plain header in every version', t => {
@@ -134,8 +134,8 @@ t.test('error codes: names and codes map onto each other', t => {
   t.end()
 })
 
-/** No client needs it: it is for a plugin of the broker. */
-const NOT_KNOWN = new Set(['StreamsGroupTopologyDescriptionUpdate'])
+/** No client needs them: the first is for a plugin of the broker. */
+const NOT_KNOWN = new Set(['StreamsGroupTopologyDescriptionUpdate', ...KRAFT_ONLY])
 
 t.test('keys are unique, and versions are those of Kafka 4.4.0', t => {
   t.equal(new Set(apis.map(api => api.key)).size, apis.length)

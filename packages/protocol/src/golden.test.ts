@@ -152,7 +152,7 @@ t.test('testdata has every version of every request and response', t => {
     }
   }
   t.same(missing, [])
-  t.equal(apis.length, 90)
+  t.equal(apis.length, 84)
   t.end()
 })
 

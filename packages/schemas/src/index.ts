@@ -4,7 +4,7 @@ export { jsonValidator } from './data/json-validator.ts'
 export { formatTimestamp, parseTimestamp } from './data/proto-times.ts'
 export type { RecordCodec } from './data/record-codec.ts'
 export { matchesPattern } from './data/text-patterns.ts'
-export { type Incompatibility, SchemaError } from './errors.ts'
+export { SchemaError } from './errors.ts'
 export {
   type Examination,
   type Examined,

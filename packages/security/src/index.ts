@@ -1,7 +1,6 @@
 export {
   type Acl,
   type AclOperation,
-  ANYBODY,
   aclProblem,
   CLUSTER_NAME,
   describeAcl,
@@ -39,17 +38,15 @@ export {
   newTokenTimes,
   renewedExpiryMs,
   type TokenLimits,
-  type TokenTimes,
   tokenHmac,
 } from './login/delegation-token.ts'
 export { subjectOf } from './login/distinguished-name.ts'
-export { type HashName, hash, hmac, isSameSecret } from './login/hashes.ts'
+export { hash, hmac, isSameSecret } from './login/hashes.ts'
 export { type JaasConfig, jaasText, parseJaas, plainUsers } from './login/jaas.ts'
 export { type LoggedIn, type LoginStep, REFUSED, refused } from './login/login-step.ts'
 export { MappingRules } from './login/mapping-rules.ts'
 export {
   INVALID_TOKEN,
-  type OAuthMessage,
   oauthMessage,
   parseOAuthMessage,
   REFUSAL_ACKNOWLEDGED,
@@ -71,21 +68,15 @@ export { type ScramAccount, ScramServer } from './login/scram-server.ts'
 export {
   ENTITY_TYPES,
   type EntityType,
-  entityKey,
   entityProblem,
-  QUOTA_KEYS,
   type QuotaEntity,
   type QuotaKey,
   quotaKeyProblem,
   quotaProblem,
 } from './quota/quota-entity.ts'
-export { type QuotaLimit, type QuotaScope, QuotaTable } from './quota/quota-table.ts'
+export { type QuotaScope, QuotaTable } from './quota/quota-table.ts'
 export { RateBudget } from './quota/rate-budget.ts'
-export {
-  type CertificateRequest,
-  createAuthority,
-  createCertificate,
-} from './stores/certificates.ts'
+export { createAuthority, createCertificate } from './stores/certificates.ts'
 export {
   type KeyPair,
   keyPairOfPem,
@@ -97,6 +88,5 @@ export {
   certificateHosts,
   certificateTimes,
   isCertificateFor,
-  type RenewalRules,
   renewalProblem,
 } from './stores/renewal.ts'

@@ -1,17 +1,10 @@
-export {
-  BrokerSettings,
-  brokerChangeProblem,
-  isDefault,
-  type SettingLayers,
-  settingProblem,
-} from './broker-settings.ts'
+export { BrokerSettings, brokerChangeProblem, isDefault } from './broker-settings.ts'
 export {
   BROKER_AREAS,
   type BrokerKey,
   type BrokerValue,
   brokerRow,
   brokerRows,
-  brokerSynonyms,
   isBrokerKey,
 } from './broker-table.ts'
 export {
@@ -23,21 +16,18 @@ export {
 export {
   CONFIG_SOURCE_CODES,
   type ConfigEntry,
-  type ConfigSource,
   type ConfigSynonym,
-  documentationOf,
   settingTypeCode,
 } from './config-entry.ts'
-export { CONFIG_RESOURCES, type SettingRules, settingRules } from './config-rules.ts'
+export { settingRules } from './config-rules.ts'
 export { effectWarning } from './effect-warning.ts'
-export { type Exposure, exposureProblems, hasOpenListener } from './exposure.ts'
+export { exposureProblems, hasOpenListener } from './exposure.ts'
 export {
   allGroupRows,
   describeGroupConfig,
   type GroupKey,
   groupConfigProblem,
   groupRow,
-  groupText,
   groupValue,
 } from './group-settings.ts'
 export {
@@ -68,7 +58,6 @@ export { type Property, parseProperties } from './properties.ts'
 export {
   allTopicRows,
   describeTopicConfig,
-  isTopicList,
   type SchemaRules,
   type SubjectStrategy,
   type TopicConfig,
@@ -76,6 +65,4 @@ export {
   topicConfig,
   topicConfigProblem,
   topicRow,
-  topicText,
 } from './topic-settings.ts'
-export { variableOf } from './variables.ts'

@@ -11,13 +11,7 @@ export {
   RENEW,
 } from './delivery/acknowledgements.ts'
 export { DEFAULT_DELIVERY_RULES, type DeliveryRules } from './delivery/delivery-rules.ts'
-export type {
-  AcknowledgeOutcome,
-  AcquiredRange,
-  DeadLetters,
-  LogSpan,
-  StoredState,
-} from './delivery/delivery-types.ts'
+export type { AcquiredRange, DeadLetters, LogSpan, StoredState } from './delivery/delivery-types.ts'
 export type { NextRecords } from './delivery/next-records.ts'
 export { PartitionDeliveries } from './delivery/partition-deliveries.ts'
 export type { StateWrite } from './delivery/pending-changes.ts'
@@ -35,7 +29,6 @@ export {
   withRefused,
 } from './schedule/refused-records.ts'
 export { Schedule } from './schedule/schedule.ts'
-export type { ShareStateEffects } from './state/effects.ts'
 export { ShareState } from './state/share-state.ts'
 export {
   decodeShareStateRecord,
@@ -47,7 +40,6 @@ export {
 export {
   type InitializeState,
   type ReadState,
-  type ShareStateConfig,
   ShareStateShard,
   type WriteState,
 } from './state/share-state-shard.ts'

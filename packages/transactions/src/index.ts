@@ -1,6 +1,4 @@
-export type { AddRequest, ProducerRequest } from './add-partitions.ts'
-export type { EndRequest } from './end-transaction.ts'
-export type { InitRequest } from './init-producer.ts'
+export type { ProducerRequest } from './add-partitions.ts'
 export {
   type DescribedTransaction,
   type ListedTransaction,

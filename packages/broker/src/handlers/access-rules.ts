@@ -132,8 +132,6 @@ export const ACCESS_RULES: Readonly<Record<string, AccessRule>> = {
   BrokerHeartbeat: ofNodes,
   AllocateProducerIds: ofNodes,
   UpdateRaftVoter: ofNodes,
-  AssignReplicasToDirs: ofNodes,
-  ControllerRegistration: ofNodes,
   WeirQuorum: ofNodes,
   WeirConsoleCall: ofNodes,
 }

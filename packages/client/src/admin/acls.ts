@@ -7,40 +7,17 @@ import {
   explainAccessApi,
   recentNeedsApi,
 } from '@weir/protocol'
+import { OPERATIONS, PATTERN_TYPES, PERMISSIONS, RESOURCE_TYPES } from '@weir/security'
 import type { Cluster } from '../cluster.ts'
 import { checkCode } from '../errors.ts'
 import { liveBrokers } from './cluster-description.ts'
 import { askController } from './controller-request.ts'
 
 /** Kafka's numbers. */
-export const ACL_RESOURCE_TYPES = {
-  ANY: 1,
-  TOPIC: 2,
-  GROUP: 3,
-  CLUSTER: 4,
-  TRANSACTIONAL_ID: 5,
-  DELEGATION_TOKEN: 6,
-  USER: 7,
-} as const
-export const ACL_PATTERN_TYPES = { ANY: 1, MATCH: 2, LITERAL: 3, PREFIXED: 4 } as const
-export const ACL_OPERATIONS = {
-  ANY: 1,
-  ALL: 2,
-  READ: 3,
-  WRITE: 4,
-  CREATE: 5,
-  DELETE: 6,
-  ALTER: 7,
-  DESCRIBE: 8,
-  CLUSTER_ACTION: 9,
-  DESCRIBE_CONFIGS: 10,
-  ALTER_CONFIGS: 11,
-  IDEMPOTENT_WRITE: 12,
-  CREATE_TOKENS: 13,
-  DESCRIBE_TOKENS: 14,
-  TWO_PHASE_COMMIT: 15,
-} as const
-export const ACL_PERMISSIONS = { ANY: 1, DENY: 2, ALLOW: 3 } as const
+export const ACL_RESOURCE_TYPES = { ANY: 1, ...RESOURCE_TYPES } as const
+export const ACL_PATTERN_TYPES = { ANY: 1, MATCH: 2, ...PATTERN_TYPES } as const
+export const ACL_OPERATIONS = { ANY: 1, ...OPERATIONS } as const
+export const ACL_PERMISSIONS = { ANY: 1, ...PERMISSIONS } as const
 
 export type AclResourceType = keyof typeof ACL_RESOURCE_TYPES
 export type AclPatternType = keyof typeof ACL_PATTERN_TYPES

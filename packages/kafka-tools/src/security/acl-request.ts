@@ -1,5 +1,6 @@
 // What kafka-acls was asked for: the resources, and the entries for each.
 import type { AclOperation, AclPattern, AclResourceType } from '@weir/client'
+import { OPERATIONS_BY_TYPE } from '@weir/security'
 import { type ParsedOptions, usageError } from '../parsing/option-parser.ts'
 import { type AclEntry, parseOperation, parsePatternType } from './acl-text.ts'
 
@@ -21,33 +22,6 @@ const RESOURCE_OPTIONS: readonly (readonly [string, AclResourceType])[] = [
   ['delegation-token', 'DELEGATION_TOKEN'],
   ['user-principal', 'USER'],
 ]
-
-/** In the order in which the Java tool names them. */
-const OPERATIONS: Readonly<Record<string, readonly AclOperation[]>> = {
-  TOPIC: [
-    'READ',
-    'WRITE',
-    'CREATE',
-    'DESCRIBE',
-    'DELETE',
-    'ALTER',
-    'DESCRIBE_CONFIGS',
-    'ALTER_CONFIGS',
-  ],
-  GROUP: ['READ', 'DESCRIBE', 'DELETE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS'],
-  CLUSTER: [
-    'CREATE',
-    'CLUSTER_ACTION',
-    'DESCRIBE_CONFIGS',
-    'ALTER_CONFIGS',
-    'IDEMPOTENT_WRITE',
-    'ALTER',
-    'DESCRIBE',
-  ],
-  TRANSACTIONAL_ID: ['DESCRIBE', 'WRITE', 'TWO_PHASE_COMMIT'],
-  DELEGATION_TOKEN: ['DESCRIBE'],
-  USER: ['CREATE_TOKENS', 'DESCRIBE_TOKENS'],
-}
 
 /** The resources of the options; none: all of them. */
 export function askedPatterns(options: ParsedOptions): AclPattern[] {
@@ -103,7 +77,8 @@ function askedOperations(options: ParsedOptions): AclOperation[] {
 }
 
 function checkOperations({ pattern, entries }: AclsOfPattern): void {
-  const valid = [...(OPERATIONS[pattern.resourceType] ?? []), 'ALL']
+  const { resourceType } = pattern
+  const valid = [...(resourceType === 'ANY' ? [] : OPERATIONS_BY_TYPE[resourceType]), 'ALL']
   if (entries.every(({ operation }) => valid.includes(operation))) return
   throw usageError(
     `ResourceType ${pattern.resourceType} only supports operations [${valid.join(', ')}]`,

@@ -20,6 +20,4 @@ export const addOffsetsToTxnApi = api({
 })
 
 export type AddOffsetsToTxnRequest = Decoded<typeof addOffsetsToTxnApi.request>
-export type AddOffsetsToTxnRequestInit = Init<typeof addOffsetsToTxnApi.request>
-export type AddOffsetsToTxnResponse = Decoded<typeof addOffsetsToTxnApi.response>
 export type AddOffsetsToTxnResponseInit = Init<typeof addOffsetsToTxnApi.response>

@@ -63,6 +63,4 @@ export const addPartitionsToTxnApi = api({
 })
 
 export type AddPartitionsToTxnRequest = Decoded<typeof addPartitionsToTxnApi.request>
-export type AddPartitionsToTxnRequestInit = Init<typeof addPartitionsToTxnApi.request>
-export type AddPartitionsToTxnResponse = Decoded<typeof addPartitionsToTxnApi.response>
 export type AddPartitionsToTxnResponseInit = Init<typeof addPartitionsToTxnApi.response>

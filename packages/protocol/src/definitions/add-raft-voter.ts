@@ -40,5 +40,4 @@ export const addRaftVoterApi = api({
 
 export type AddRaftVoterRequest = Decoded<typeof addRaftVoterApi.request>
 export type AddRaftVoterRequestInit = Init<typeof addRaftVoterApi.request>
-export type AddRaftVoterResponse = Decoded<typeof addRaftVoterApi.response>
 export type AddRaftVoterResponseInit = Init<typeof addRaftVoterApi.response>

@@ -20,6 +20,4 @@ export const allocateProducerIdsApi = api({
 })
 
 export type AllocateProducerIdsRequest = Decoded<typeof allocateProducerIdsApi.request>
-export type AllocateProducerIdsRequestInit = Init<typeof allocateProducerIdsApi.request>
-export type AllocateProducerIdsResponse = Decoded<typeof allocateProducerIdsApi.response>
 export type AllocateProducerIdsResponseInit = Init<typeof allocateProducerIdsApi.response>

@@ -46,6 +46,5 @@ export const alterClientQuotasApi = api({
 })
 
 export type AlterClientQuotasRequest = Decoded<typeof alterClientQuotasApi.request>
-export type AlterClientQuotasRequestInit = Init<typeof alterClientQuotasApi.request>
 export type AlterClientQuotasResponse = Decoded<typeof alterClientQuotasApi.response>
 export type AlterClientQuotasResponseInit = Init<typeof alterClientQuotasApi.response>

@@ -31,6 +31,5 @@ export const alterConfigsApi = api({
 })
 
 export type AlterConfigsRequest = Decoded<typeof alterConfigsApi.request>
-export type AlterConfigsRequestInit = Init<typeof alterConfigsApi.request>
 export type AlterConfigsResponse = Decoded<typeof alterConfigsApi.response>
 export type AlterConfigsResponseInit = Init<typeof alterConfigsApi.response>

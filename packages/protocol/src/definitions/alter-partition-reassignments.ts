@@ -38,9 +38,6 @@ export const alterPartitionReassignmentsApi = api({
 export type AlterPartitionReassignmentsRequest = Decoded<
   typeof alterPartitionReassignmentsApi.request
 >
-export type AlterPartitionReassignmentsRequestInit = Init<
-  typeof alterPartitionReassignmentsApi.request
->
 export type AlterPartitionReassignmentsResponse = Decoded<
   typeof alterPartitionReassignmentsApi.response
 >

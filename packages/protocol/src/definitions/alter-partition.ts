@@ -47,6 +47,4 @@ export const alterPartitionApi = api({
 })
 
 export type AlterPartitionRequest = Decoded<typeof alterPartitionApi.request>
-export type AlterPartitionRequestInit = Init<typeof alterPartitionApi.request>
-export type AlterPartitionResponse = Decoded<typeof alterPartitionApi.response>
 export type AlterPartitionResponseInit = Init<typeof alterPartitionApi.response>

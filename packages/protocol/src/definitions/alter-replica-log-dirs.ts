@@ -29,6 +29,5 @@ export const alterReplicaLogDirsApi = api({
 })
 
 export type AlterReplicaLogDirsRequest = Decoded<typeof alterReplicaLogDirsApi.request>
-export type AlterReplicaLogDirsRequestInit = Init<typeof alterReplicaLogDirsApi.request>
 export type AlterReplicaLogDirsResponse = Decoded<typeof alterReplicaLogDirsApi.response>
 export type AlterReplicaLogDirsResponseInit = Init<typeof alterReplicaLogDirsApi.response>

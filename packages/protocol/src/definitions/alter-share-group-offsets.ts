@@ -44,6 +44,5 @@ export const alterShareGroupOffsetsApi = api({
 })
 
 export type AlterShareGroupOffsetsRequest = Decoded<typeof alterShareGroupOffsetsApi.request>
-export type AlterShareGroupOffsetsRequestInit = Init<typeof alterShareGroupOffsetsApi.request>
 export type AlterShareGroupOffsetsResponse = Decoded<typeof alterShareGroupOffsetsApi.response>
 export type AlterShareGroupOffsetsResponseInit = Init<typeof alterShareGroupOffsetsApi.response>

@@ -55,6 +55,4 @@ export const apiVersionsApi = api({
 })
 
 export type ApiVersionsRequest = Decoded<typeof apiVersionsApi.request>
-export type ApiVersionsRequestInit = Init<typeof apiVersionsApi.request>
-export type ApiVersionsResponse = Decoded<typeof apiVersionsApi.response>
 export type ApiVersionsResponseInit = Init<typeof apiVersionsApi.response>

@@ -1,6 +1,6 @@
 // BrokerHeartbeat (63): a broker reports to the controller.
 
-import { api, array, bool, type Decoded, type Init, int16, int32, int64, uuid } from '../schema.ts'
+import { api, array, bool, int16, int32, int64, uuid } from '../schema.ts'
 
 export const brokerHeartbeatApi = api({
   key: 63,
@@ -24,8 +24,3 @@ export const brokerHeartbeatApi = api({
     shouldShutDown: bool(),
   },
 })
-
-export type BrokerHeartbeatRequest = Decoded<typeof brokerHeartbeatApi.request>
-export type BrokerHeartbeatRequestInit = Init<typeof brokerHeartbeatApi.request>
-export type BrokerHeartbeatResponse = Decoded<typeof brokerHeartbeatApi.response>
-export type BrokerHeartbeatResponseInit = Init<typeof brokerHeartbeatApi.response>

@@ -48,5 +48,4 @@ export const brokerRegistrationApi = api({
 
 export type BrokerRegistrationRequest = Decoded<typeof brokerRegistrationApi.request>
 export type BrokerRegistrationRequestInit = Init<typeof brokerRegistrationApi.request>
-export type BrokerRegistrationResponse = Decoded<typeof brokerRegistrationApi.response>
 export type BrokerRegistrationResponseInit = Init<typeof brokerRegistrationApi.response>

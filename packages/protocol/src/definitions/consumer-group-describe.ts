@@ -62,6 +62,5 @@ export const consumerGroupDescribeApi = api({
 })
 
 export type ConsumerGroupDescribeRequest = Decoded<typeof consumerGroupDescribeApi.request>
-export type ConsumerGroupDescribeRequestInit = Init<typeof consumerGroupDescribeApi.request>
 export type ConsumerGroupDescribeResponse = Decoded<typeof consumerGroupDescribeApi.response>
 export type ConsumerGroupDescribeResponseInit = Init<typeof consumerGroupDescribeApi.response>

@@ -57,6 +57,5 @@ export const consumerGroupHeartbeatApi = api({
 })
 
 export type ConsumerGroupHeartbeatRequest = Decoded<typeof consumerGroupHeartbeatApi.request>
-export type ConsumerGroupHeartbeatRequestInit = Init<typeof consumerGroupHeartbeatApi.request>
 export type ConsumerGroupHeartbeatResponse = Decoded<typeof consumerGroupHeartbeatApi.response>
 export type ConsumerGroupHeartbeatResponseInit = Init<typeof consumerGroupHeartbeatApi.response>

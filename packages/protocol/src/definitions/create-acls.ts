@@ -29,6 +29,5 @@ export const createAclsApi = api({
 })
 
 export type CreateAclsRequest = Decoded<typeof createAclsApi.request>
-export type CreateAclsRequestInit = Init<typeof createAclsApi.request>
 export type CreateAclsResponse = Decoded<typeof createAclsApi.response>
 export type CreateAclsResponseInit = Init<typeof createAclsApi.response>

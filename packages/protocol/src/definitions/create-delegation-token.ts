@@ -43,6 +43,4 @@ export const createDelegationTokenApi = api({
 })
 
 export type CreateDelegationTokenRequest = Decoded<typeof createDelegationTokenApi.request>
-export type CreateDelegationTokenRequestInit = Init<typeof createDelegationTokenApi.request>
-export type CreateDelegationTokenResponse = Decoded<typeof createDelegationTokenApi.response>
 export type CreateDelegationTokenResponseInit = Init<typeof createDelegationTokenApi.response>

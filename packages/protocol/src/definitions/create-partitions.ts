@@ -33,6 +33,5 @@ export const createPartitionsApi = api({
 })
 
 export type CreatePartitionsRequest = Decoded<typeof createPartitionsApi.request>
-export type CreatePartitionsRequestInit = Init<typeof createPartitionsApi.request>
 export type CreatePartitionsResponse = Decoded<typeof createPartitionsApi.response>
 export type CreatePartitionsResponseInit = Init<typeof createPartitionsApi.response>

@@ -40,6 +40,5 @@ export const deleteAclsApi = api({
 })
 
 export type DeleteAclsRequest = Decoded<typeof deleteAclsApi.request>
-export type DeleteAclsRequestInit = Init<typeof deleteAclsApi.request>
 export type DeleteAclsResponse = Decoded<typeof deleteAclsApi.response>
 export type DeleteAclsResponseInit = Init<typeof deleteAclsApi.response>

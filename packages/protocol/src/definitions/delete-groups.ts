@@ -21,6 +21,5 @@ export const deleteGroupsApi = api({
 })
 
 export type DeleteGroupsRequest = Decoded<typeof deleteGroupsApi.request>
-export type DeleteGroupsRequestInit = Init<typeof deleteGroupsApi.request>
 export type DeleteGroupsResponse = Decoded<typeof deleteGroupsApi.response>
 export type DeleteGroupsResponseInit = Init<typeof deleteGroupsApi.response>

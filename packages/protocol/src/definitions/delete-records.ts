@@ -31,6 +31,5 @@ export const deleteRecordsApi = api({
 })
 
 export type DeleteRecordsRequest = Decoded<typeof deleteRecordsApi.request>
-export type DeleteRecordsRequestInit = Init<typeof deleteRecordsApi.request>
 export type DeleteRecordsResponse = Decoded<typeof deleteRecordsApi.response>
 export type DeleteRecordsResponseInit = Init<typeof deleteRecordsApi.response>

@@ -27,6 +27,5 @@ export const deleteShareGroupOffsetsApi = api({
 })
 
 export type DeleteShareGroupOffsetsRequest = Decoded<typeof deleteShareGroupOffsetsApi.request>
-export type DeleteShareGroupOffsetsRequestInit = Init<typeof deleteShareGroupOffsetsApi.request>
 export type DeleteShareGroupOffsetsResponse = Decoded<typeof deleteShareGroupOffsetsApi.response>
 export type DeleteShareGroupOffsetsResponseInit = Init<typeof deleteShareGroupOffsetsApi.response>

@@ -29,6 +29,4 @@ export const deleteShareGroupStateApi = api({
 })
 
 export type DeleteShareGroupStateRequest = Decoded<typeof deleteShareGroupStateApi.request>
-export type DeleteShareGroupStateRequestInit = Init<typeof deleteShareGroupStateApi.request>
-export type DeleteShareGroupStateResponse = Decoded<typeof deleteShareGroupStateApi.response>
 export type DeleteShareGroupStateResponseInit = Init<typeof deleteShareGroupStateApi.response>

@@ -31,6 +31,5 @@ export const deleteTopicsApi = api({
 })
 
 export type DeleteTopicsRequest = Decoded<typeof deleteTopicsApi.request>
-export type DeleteTopicsRequestInit = Init<typeof deleteTopicsApi.request>
 export type DeleteTopicsResponse = Decoded<typeof deleteTopicsApi.response>
 export type DeleteTopicsResponseInit = Init<typeof deleteTopicsApi.response>

@@ -35,6 +35,4 @@ export const describeAclsApi = api({
 })
 
 export type DescribeAclsRequest = Decoded<typeof describeAclsApi.request>
-export type DescribeAclsRequestInit = Init<typeof describeAclsApi.request>
-export type DescribeAclsResponse = Decoded<typeof describeAclsApi.response>
 export type DescribeAclsResponseInit = Init<typeof describeAclsApi.response>

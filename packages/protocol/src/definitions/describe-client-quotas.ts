@@ -47,6 +47,4 @@ export const describeClientQuotasApi = api({
 })
 
 export type DescribeClientQuotasRequest = Decoded<typeof describeClientQuotasApi.request>
-export type DescribeClientQuotasRequestInit = Init<typeof describeClientQuotasApi.request>
-export type DescribeClientQuotasResponse = Decoded<typeof describeClientQuotasApi.response>
 export type DescribeClientQuotasResponseInit = Init<typeof describeClientQuotasApi.response>

@@ -31,6 +31,4 @@ export const describeClusterApi = api({
 })
 
 export type DescribeClusterRequest = Decoded<typeof describeClusterApi.request>
-export type DescribeClusterRequestInit = Init<typeof describeClusterApi.request>
-export type DescribeClusterResponse = Decoded<typeof describeClusterApi.response>
 export type DescribeClusterResponseInit = Init<typeof describeClusterApi.response>

@@ -45,6 +45,4 @@ export const describeConfigsApi = api({
 })
 
 export type DescribeConfigsRequest = Decoded<typeof describeConfigsApi.request>
-export type DescribeConfigsRequestInit = Init<typeof describeConfigsApi.request>
-export type DescribeConfigsResponse = Decoded<typeof describeConfigsApi.response>
 export type DescribeConfigsResponseInit = Init<typeof describeConfigsApi.response>

@@ -48,6 +48,4 @@ export const describeDelegationTokenApi = api({
 })
 
 export type DescribeDelegationTokenRequest = Decoded<typeof describeDelegationTokenApi.request>
-export type DescribeDelegationTokenRequestInit = Init<typeof describeDelegationTokenApi.request>
-export type DescribeDelegationTokenResponse = Decoded<typeof describeDelegationTokenApi.response>
 export type DescribeDelegationTokenResponseInit = Init<typeof describeDelegationTokenApi.response>

@@ -44,6 +44,5 @@ export const describeGroupsApi = api({
 })
 
 export type DescribeGroupsRequest = Decoded<typeof describeGroupsApi.request>
-export type DescribeGroupsRequestInit = Init<typeof describeGroupsApi.request>
 export type DescribeGroupsResponse = Decoded<typeof describeGroupsApi.response>
 export type DescribeGroupsResponseInit = Init<typeof describeGroupsApi.response>

@@ -49,6 +49,4 @@ export const describeLogDirsApi = api({
 })
 
 export type DescribeLogDirsRequest = Decoded<typeof describeLogDirsApi.request>
-export type DescribeLogDirsRequestInit = Init<typeof describeLogDirsApi.request>
-export type DescribeLogDirsResponse = Decoded<typeof describeLogDirsApi.response>
 export type DescribeLogDirsResponseInit = Init<typeof describeLogDirsApi.response>

@@ -45,6 +45,4 @@ export const describeProducersApi = api({
 })
 
 export type DescribeProducersRequest = Decoded<typeof describeProducersApi.request>
-export type DescribeProducersRequestInit = Init<typeof describeProducersApi.request>
-export type DescribeProducersResponse = Decoded<typeof describeProducersApi.response>
 export type DescribeProducersResponseInit = Init<typeof describeProducersApi.response>

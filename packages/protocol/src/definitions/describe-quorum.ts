@@ -67,6 +67,4 @@ export const describeQuorumApi = api({
 })
 
 export type DescribeQuorumRequest = Decoded<typeof describeQuorumApi.request>
-export type DescribeQuorumRequestInit = Init<typeof describeQuorumApi.request>
-export type DescribeQuorumResponse = Decoded<typeof describeQuorumApi.response>
 export type DescribeQuorumResponseInit = Init<typeof describeQuorumApi.response>

@@ -52,10 +52,6 @@ export const describeShareGroupOffsetsApi = api({
 })
 
 export type DescribeShareGroupOffsetsRequest = Decoded<typeof describeShareGroupOffsetsApi.request>
-export type DescribeShareGroupOffsetsRequestInit = Init<typeof describeShareGroupOffsetsApi.request>
-export type DescribeShareGroupOffsetsResponse = Decoded<
-  typeof describeShareGroupOffsetsApi.response
->
 export type DescribeShareGroupOffsetsResponseInit = Init<
   typeof describeShareGroupOffsetsApi.response
 >

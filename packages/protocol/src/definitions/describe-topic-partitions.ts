@@ -62,6 +62,4 @@ export const describeTopicPartitionsApi = api({
 })
 
 export type DescribeTopicPartitionsRequest = Decoded<typeof describeTopicPartitionsApi.request>
-export type DescribeTopicPartitionsRequestInit = Init<typeof describeTopicPartitionsApi.request>
-export type DescribeTopicPartitionsResponse = Decoded<typeof describeTopicPartitionsApi.response>
 export type DescribeTopicPartitionsResponseInit = Init<typeof describeTopicPartitionsApi.response>

@@ -39,6 +39,4 @@ export const describeTransactionsApi = api({
 })
 
 export type DescribeTransactionsRequest = Decoded<typeof describeTransactionsApi.request>
-export type DescribeTransactionsRequestInit = Init<typeof describeTransactionsApi.request>
-export type DescribeTransactionsResponse = Decoded<typeof describeTransactionsApi.response>
 export type DescribeTransactionsResponseInit = Init<typeof describeTransactionsApi.response>

@@ -34,12 +34,6 @@ export const describeUserScramCredentialsApi = api({
 export type DescribeUserScramCredentialsRequest = Decoded<
   typeof describeUserScramCredentialsApi.request
 >
-export type DescribeUserScramCredentialsRequestInit = Init<
-  typeof describeUserScramCredentialsApi.request
->
-export type DescribeUserScramCredentialsResponse = Decoded<
-  typeof describeUserScramCredentialsApi.response
->
 export type DescribeUserScramCredentialsResponseInit = Init<
   typeof describeUserScramCredentialsApi.response
 >

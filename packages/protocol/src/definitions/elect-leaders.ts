@@ -34,6 +34,5 @@ export const electLeadersApi = api({
 })
 
 export type ElectLeadersRequest = Decoded<typeof electLeadersApi.request>
-export type ElectLeadersRequestInit = Init<typeof electLeadersApi.request>
 export type ElectLeadersResponse = Decoded<typeof electLeadersApi.response>
 export type ElectLeadersResponseInit = Init<typeof electLeadersApi.response>

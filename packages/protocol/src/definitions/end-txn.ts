@@ -22,6 +22,4 @@ export const endTxnApi = api({
 })
 
 export type EndTxnRequest = Decoded<typeof endTxnApi.request>
-export type EndTxnRequestInit = Init<typeof endTxnApi.request>
-export type EndTxnResponse = Decoded<typeof endTxnApi.response>
 export type EndTxnResponseInit = Init<typeof endTxnApi.response>

@@ -1,6 +1,6 @@
 // Envelope (58): a request that a broker forwards to the controller, with the client's principal.
 
-import { api, bytes, type Decoded, type Init, int16 } from '../schema.ts'
+import { api, bytes, int16 } from '../schema.ts'
 
 export const envelopeApi = api({
   key: 58,
@@ -17,8 +17,3 @@ export const envelopeApi = api({
     errorCode: int16(),
   },
 })
-
-export type EnvelopeRequest = Decoded<typeof envelopeApi.request>
-export type EnvelopeRequestInit = Init<typeof envelopeApi.request>
-export type EnvelopeResponse = Decoded<typeof envelopeApi.response>
-export type EnvelopeResponseInit = Init<typeof envelopeApi.response>

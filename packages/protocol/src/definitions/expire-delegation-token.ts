@@ -20,6 +20,4 @@ export const expireDelegationTokenApi = api({
 })
 
 export type ExpireDelegationTokenRequest = Decoded<typeof expireDelegationTokenApi.request>
-export type ExpireDelegationTokenRequestInit = Init<typeof expireDelegationTokenApi.request>
-export type ExpireDelegationTokenResponse = Decoded<typeof expireDelegationTokenApi.response>
 export type ExpireDelegationTokenResponseInit = Init<typeof expireDelegationTokenApi.response>

@@ -35,6 +35,4 @@ export const findCoordinatorApi = api({
 })
 
 export type FindCoordinatorRequest = Decoded<typeof findCoordinatorApi.request>
-export type FindCoordinatorRequestInit = Init<typeof findCoordinatorApi.request>
-export type FindCoordinatorResponse = Decoded<typeof findCoordinatorApi.response>
 export type FindCoordinatorResponseInit = Init<typeof findCoordinatorApi.response>

@@ -1,17 +1,6 @@
 // GetTelemetrySubscriptions (71): which client metrics the broker wants.
 
-import {
-  api,
-  array,
-  bool,
-  type Decoded,
-  type Init,
-  int8,
-  int16,
-  int32,
-  string,
-  uuid,
-} from '../schema.ts'
+import { api, array, bool, int8, int16, int32, string, uuid } from '../schema.ts'
 
 export const getTelemetrySubscriptionsApi = api({
   key: 71,
@@ -33,12 +22,3 @@ export const getTelemetrySubscriptionsApi = api({
     requestedMetrics: array(string()),
   },
 })
-
-export type GetTelemetrySubscriptionsRequest = Decoded<typeof getTelemetrySubscriptionsApi.request>
-export type GetTelemetrySubscriptionsRequestInit = Init<typeof getTelemetrySubscriptionsApi.request>
-export type GetTelemetrySubscriptionsResponse = Decoded<
-  typeof getTelemetrySubscriptionsApi.response
->
-export type GetTelemetrySubscriptionsResponseInit = Init<
-  typeof getTelemetrySubscriptionsApi.response
->

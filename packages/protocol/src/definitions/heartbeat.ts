@@ -20,6 +20,5 @@ export const heartbeatApi = api({
 })
 
 export type HeartbeatRequest = Decoded<typeof heartbeatApi.request>
-export type HeartbeatRequestInit = Init<typeof heartbeatApi.request>
 export type HeartbeatResponse = Decoded<typeof heartbeatApi.response>
 export type HeartbeatResponseInit = Init<typeof heartbeatApi.response>

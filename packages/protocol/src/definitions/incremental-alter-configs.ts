@@ -32,6 +32,4 @@ export const incrementalAlterConfigsApi = api({
 })
 
 export type IncrementalAlterConfigsRequest = Decoded<typeof incrementalAlterConfigsApi.request>
-export type IncrementalAlterConfigsRequestInit = Init<typeof incrementalAlterConfigsApi.request>
-export type IncrementalAlterConfigsResponse = Decoded<typeof incrementalAlterConfigsApi.response>
 export type IncrementalAlterConfigsResponseInit = Init<typeof incrementalAlterConfigsApi.response>

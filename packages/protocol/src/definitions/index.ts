@@ -1,7 +1,7 @@
-// Every API of Kafka 4.4.0, a file each, but StreamsGroupTopologyDescriptionUpdate 93. LeaderAndIsr 4, StopReplica 5,
-// UpdateMetadata 6 and ControlledShutdown 7 are gone since Kafka 4.0.
+// The APIs of Kafka 4.4.0, a file each. Left out are StreamsGroupTopologyDescriptionUpdate (93) and the APIs that only
+// KRaft nodes send to each other (52 to 54, 59, 70 and 73), because Weir's quorum has its own protocol.
 
-// biome-ignore-all lint/performance/noReExportAll: 445 names of one pattern.
+// biome-ignore-all lint/performance/noReExportAll: hundreds of names of one pattern.
 
 export * from './add-offsets-to-txn.ts'
 export * from './add-partitions-to-txn.ts'
@@ -15,13 +15,10 @@ export * from './alter-replica-log-dirs.ts'
 export * from './alter-share-group-offsets.ts'
 export * from './alter-user-scram-credentials.ts'
 export * from './api-versions.ts'
-export * from './assign-replicas-to-dirs.ts'
-export * from './begin-quorum-epoch.ts'
 export * from './broker-heartbeat.ts'
 export * from './broker-registration.ts'
 export * from './consumer-group-describe.ts'
 export * from './consumer-group-heartbeat.ts'
-export * from './controller-registration.ts'
 export * from './create-acls.ts'
 export * from './create-delegation-token.ts'
 export * from './create-partitions.ts'
@@ -46,12 +43,10 @@ export * from './describe-topic-partitions.ts'
 export * from './describe-transactions.ts'
 export * from './describe-user-scram-credentials.ts'
 export * from './elect-leaders.ts'
-export * from './end-quorum-epoch.ts'
 export * from './end-txn.ts'
 export * from './envelope.ts'
 export * from './expire-delegation-token.ts'
 export * from './fetch.ts'
-export * from './fetch-snapshot.ts'
 export * from './find-coordinator.ts'
 export * from './get-telemetry-subscriptions.ts'
 export * from './heartbeat.ts'
@@ -90,6 +85,5 @@ export * from './unregister-broker.ts'
 export * from './unregister-controller.ts'
 export * from './update-features.ts'
 export * from './update-raft-voter.ts'
-export * from './vote.ts'
 export * from './write-share-group-state.ts'
 export * from './write-txn-markers.ts'

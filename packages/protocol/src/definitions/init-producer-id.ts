@@ -27,6 +27,4 @@ export const initProducerIdApi = api({
 })
 
 export type InitProducerIdRequest = Decoded<typeof initProducerIdApi.request>
-export type InitProducerIdRequestInit = Init<typeof initProducerIdApi.request>
-export type InitProducerIdResponse = Decoded<typeof initProducerIdApi.response>
 export type InitProducerIdResponseInit = Init<typeof initProducerIdApi.response>

@@ -41,10 +41,6 @@ export const initializeShareGroupStateApi = api({
 })
 
 export type InitializeShareGroupStateRequest = Decoded<typeof initializeShareGroupStateApi.request>
-export type InitializeShareGroupStateRequestInit = Init<typeof initializeShareGroupStateApi.request>
-export type InitializeShareGroupStateResponse = Decoded<
-  typeof initializeShareGroupStateApi.response
->
 export type InitializeShareGroupStateResponseInit = Init<
   typeof initializeShareGroupStateApi.response
 >

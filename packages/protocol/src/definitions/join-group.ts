@@ -49,6 +49,5 @@ export const joinGroupApi = api({
 })
 
 export type JoinGroupRequest = Decoded<typeof joinGroupApi.request>
-export type JoinGroupRequestInit = Init<typeof joinGroupApi.request>
 export type JoinGroupResponse = Decoded<typeof joinGroupApi.response>
 export type JoinGroupResponseInit = Init<typeof joinGroupApi.response>

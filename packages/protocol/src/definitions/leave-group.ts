@@ -34,6 +34,5 @@ export const leaveGroupApi = api({
 })
 
 export type LeaveGroupRequest = Decoded<typeof leaveGroupApi.request>
-export type LeaveGroupRequestInit = Init<typeof leaveGroupApi.request>
 export type LeaveGroupResponse = Decoded<typeof leaveGroupApi.response>
 export type LeaveGroupResponseInit = Init<typeof leaveGroupApi.response>

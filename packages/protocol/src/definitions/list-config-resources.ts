@@ -21,6 +21,4 @@ export const listConfigResourcesApi = api({
 })
 
 export type ListConfigResourcesRequest = Decoded<typeof listConfigResourcesApi.request>
-export type ListConfigResourcesRequestInit = Init<typeof listConfigResourcesApi.request>
-export type ListConfigResourcesResponse = Decoded<typeof listConfigResourcesApi.response>
 export type ListConfigResourcesResponseInit = Init<typeof listConfigResourcesApi.response>

@@ -24,6 +24,5 @@ export const listGroupsApi = api({
 })
 
 export type ListGroupsRequest = Decoded<typeof listGroupsApi.request>
-export type ListGroupsRequestInit = Init<typeof listGroupsApi.request>
 export type ListGroupsResponse = Decoded<typeof listGroupsApi.response>
 export type ListGroupsResponseInit = Init<typeof listGroupsApi.response>

@@ -48,6 +48,4 @@ export const listOffsetsApi = api({
 })
 
 export type ListOffsetsRequest = Decoded<typeof listOffsetsApi.request>
-export type ListOffsetsRequestInit = Init<typeof listOffsetsApi.request>
-export type ListOffsetsResponse = Decoded<typeof listOffsetsApi.response>
 export type ListOffsetsResponseInit = Init<typeof listOffsetsApi.response>

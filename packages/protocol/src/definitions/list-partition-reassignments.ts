@@ -37,12 +37,6 @@ export const listPartitionReassignmentsApi = api({
 export type ListPartitionReassignmentsRequest = Decoded<
   typeof listPartitionReassignmentsApi.request
 >
-export type ListPartitionReassignmentsRequestInit = Init<
-  typeof listPartitionReassignmentsApi.request
->
-export type ListPartitionReassignmentsResponse = Decoded<
-  typeof listPartitionReassignmentsApi.response
->
 export type ListPartitionReassignmentsResponseInit = Init<
   typeof listPartitionReassignmentsApi.response
 >

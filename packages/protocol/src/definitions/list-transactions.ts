@@ -36,6 +36,4 @@ export const listTransactionsApi = api({
 })
 
 export type ListTransactionsRequest = Decoded<typeof listTransactionsApi.request>
-export type ListTransactionsRequestInit = Init<typeof listTransactionsApi.request>
-export type ListTransactionsResponse = Decoded<typeof listTransactionsApi.response>
 export type ListTransactionsResponseInit = Init<typeof listTransactionsApi.response>

@@ -52,6 +52,5 @@ export const metadataApi = api({
 })
 
 export type MetadataRequest = Decoded<typeof metadataApi.request>
-export type MetadataRequestInit = Init<typeof metadataApi.request>
 export type MetadataResponse = Decoded<typeof metadataApi.response>
 export type MetadataResponseInit = Init<typeof metadataApi.response>

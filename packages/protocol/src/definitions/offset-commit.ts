@@ -50,6 +50,5 @@ export const offsetCommitApi = api({
 })
 
 export type OffsetCommitRequest = Decoded<typeof offsetCommitApi.request>
-export type OffsetCommitRequestInit = Init<typeof offsetCommitApi.request>
 export type OffsetCommitResponse = Decoded<typeof offsetCommitApi.response>
 export type OffsetCommitResponseInit = Init<typeof offsetCommitApi.response>

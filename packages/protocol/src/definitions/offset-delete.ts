@@ -30,6 +30,5 @@ export const offsetDeleteApi = api({
 })
 
 export type OffsetDeleteRequest = Decoded<typeof offsetDeleteApi.request>
-export type OffsetDeleteRequestInit = Init<typeof offsetDeleteApi.request>
 export type OffsetDeleteResponse = Decoded<typeof offsetDeleteApi.response>
 export type OffsetDeleteResponseInit = Init<typeof offsetDeleteApi.response>

@@ -84,6 +84,5 @@ export const offsetFetchApi = api({
 })
 
 export type OffsetFetchRequest = Decoded<typeof offsetFetchApi.request>
-export type OffsetFetchRequestInit = Init<typeof offsetFetchApi.request>
 export type OffsetFetchResponse = Decoded<typeof offsetFetchApi.response>
 export type OffsetFetchResponseInit = Init<typeof offsetFetchApi.response>

@@ -33,6 +33,4 @@ export const offsetForLeaderEpochApi = api({
 })
 
 export type OffsetForLeaderEpochRequest = Decoded<typeof offsetForLeaderEpochApi.request>
-export type OffsetForLeaderEpochRequestInit = Init<typeof offsetForLeaderEpochApi.request>
-export type OffsetForLeaderEpochResponse = Decoded<typeof offsetForLeaderEpochApi.response>
 export type OffsetForLeaderEpochResponseInit = Init<typeof offsetForLeaderEpochApi.response>

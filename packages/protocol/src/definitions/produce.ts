@@ -75,6 +75,5 @@ export const produceApi = api({
 })
 
 export type ProduceRequest = Decoded<typeof produceApi.request>
-export type ProduceRequestInit = Init<typeof produceApi.request>
 export type ProduceResponse = Decoded<typeof produceApi.response>
 export type ProduceResponseInit = Init<typeof produceApi.response>

@@ -1,6 +1,6 @@
 // PushTelemetry (72): client metrics.
 
-import { api, bool, bytes, type Decoded, type Init, int8, int16, int32, uuid } from '../schema.ts'
+import { api, bool, bytes, int8, int16, int32, uuid } from '../schema.ts'
 
 export const pushTelemetryApi = api({
   key: 72,
@@ -19,8 +19,3 @@ export const pushTelemetryApi = api({
     errorCode: int16(),
   },
 })
-
-export type PushTelemetryRequest = Decoded<typeof pushTelemetryApi.request>
-export type PushTelemetryRequestInit = Init<typeof pushTelemetryApi.request>
-export type PushTelemetryResponse = Decoded<typeof pushTelemetryApi.response>
-export type PushTelemetryResponseInit = Init<typeof pushTelemetryApi.response>

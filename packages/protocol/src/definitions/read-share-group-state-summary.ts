@@ -46,12 +46,6 @@ export const readShareGroupStateSummaryApi = api({
 export type ReadShareGroupStateSummaryRequest = Decoded<
   typeof readShareGroupStateSummaryApi.request
 >
-export type ReadShareGroupStateSummaryRequestInit = Init<
-  typeof readShareGroupStateSummaryApi.request
->
-export type ReadShareGroupStateSummaryResponse = Decoded<
-  typeof readShareGroupStateSummaryApi.response
->
 export type ReadShareGroupStateSummaryResponseInit = Init<
   typeof readShareGroupStateSummaryApi.response
 >

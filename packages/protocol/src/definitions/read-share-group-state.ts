@@ -52,6 +52,4 @@ export const readShareGroupStateApi = api({
 })
 
 export type ReadShareGroupStateRequest = Decoded<typeof readShareGroupStateApi.request>
-export type ReadShareGroupStateRequestInit = Init<typeof readShareGroupStateApi.request>
-export type ReadShareGroupStateResponse = Decoded<typeof readShareGroupStateApi.response>
 export type ReadShareGroupStateResponseInit = Init<typeof readShareGroupStateApi.response>

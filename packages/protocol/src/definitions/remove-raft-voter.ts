@@ -21,6 +21,4 @@ export const removeRaftVoterApi = api({
 })
 
 export type RemoveRaftVoterRequest = Decoded<typeof removeRaftVoterApi.request>
-export type RemoveRaftVoterRequestInit = Init<typeof removeRaftVoterApi.request>
-export type RemoveRaftVoterResponse = Decoded<typeof removeRaftVoterApi.response>
 export type RemoveRaftVoterResponseInit = Init<typeof removeRaftVoterApi.response>

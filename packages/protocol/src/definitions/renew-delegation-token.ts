@@ -20,6 +20,4 @@ export const renewDelegationTokenApi = api({
 })
 
 export type RenewDelegationTokenRequest = Decoded<typeof renewDelegationTokenApi.request>
-export type RenewDelegationTokenRequestInit = Init<typeof renewDelegationTokenApi.request>
-export type RenewDelegationTokenResponse = Decoded<typeof renewDelegationTokenApi.response>
 export type RenewDelegationTokenResponseInit = Init<typeof renewDelegationTokenApi.response>

@@ -19,6 +19,5 @@ export const saslAuthenticateApi = api({
 })
 
 export type SaslAuthenticateRequest = Decoded<typeof saslAuthenticateApi.request>
-export type SaslAuthenticateRequestInit = Init<typeof saslAuthenticateApi.request>
 export type SaslAuthenticateResponse = Decoded<typeof saslAuthenticateApi.response>
 export type SaslAuthenticateResponseInit = Init<typeof saslAuthenticateApi.response>

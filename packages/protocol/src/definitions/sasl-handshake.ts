@@ -17,6 +17,4 @@ export const saslHandshakeApi = api({
 })
 
 export type SaslHandshakeRequest = Decoded<typeof saslHandshakeApi.request>
-export type SaslHandshakeRequestInit = Init<typeof saslHandshakeApi.request>
-export type SaslHandshakeResponse = Decoded<typeof saslHandshakeApi.response>
 export type SaslHandshakeResponseInit = Init<typeof saslHandshakeApi.response>

@@ -64,6 +64,4 @@ export const shareAcknowledgeApi = api({
 })
 
 export type ShareAcknowledgeRequest = Decoded<typeof shareAcknowledgeApi.request>
-export type ShareAcknowledgeRequestInit = Init<typeof shareAcknowledgeApi.request>
-export type ShareAcknowledgeResponse = Decoded<typeof shareAcknowledgeApi.response>
 export type ShareAcknowledgeResponseInit = Init<typeof shareAcknowledgeApi.response>

@@ -83,6 +83,5 @@ export const shareFetchApi = api({
 })
 
 export type ShareFetchRequest = Decoded<typeof shareFetchApi.request>
-export type ShareFetchRequestInit = Init<typeof shareFetchApi.request>
 export type ShareFetchResponse = Decoded<typeof shareFetchApi.response>
 export type ShareFetchResponseInit = Init<typeof shareFetchApi.response>

@@ -57,6 +57,5 @@ export const shareGroupDescribeApi = api({
 })
 
 export type ShareGroupDescribeRequest = Decoded<typeof shareGroupDescribeApi.request>
-export type ShareGroupDescribeRequestInit = Init<typeof shareGroupDescribeApi.request>
 export type ShareGroupDescribeResponse = Decoded<typeof shareGroupDescribeApi.response>
 export type ShareGroupDescribeResponseInit = Init<typeof shareGroupDescribeApi.response>

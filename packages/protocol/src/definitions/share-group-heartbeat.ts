@@ -46,6 +46,5 @@ export const shareGroupHeartbeatApi = api({
 })
 
 export type ShareGroupHeartbeatRequest = Decoded<typeof shareGroupHeartbeatApi.request>
-export type ShareGroupHeartbeatRequestInit = Init<typeof shareGroupHeartbeatApi.request>
 export type ShareGroupHeartbeatResponse = Decoded<typeof shareGroupHeartbeatApi.response>
 export type ShareGroupHeartbeatResponseInit = Init<typeof shareGroupHeartbeatApi.response>

@@ -126,6 +126,5 @@ export const streamsGroupDescribeApi = api({
 })
 
 export type StreamsGroupDescribeRequest = Decoded<typeof streamsGroupDescribeApi.request>
-export type StreamsGroupDescribeRequestInit = Init<typeof streamsGroupDescribeApi.request>
 export type StreamsGroupDescribeResponse = Decoded<typeof streamsGroupDescribeApi.response>
 export type StreamsGroupDescribeResponseInit = Init<typeof streamsGroupDescribeApi.response>

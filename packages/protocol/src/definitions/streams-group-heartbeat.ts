@@ -124,6 +124,5 @@ export const streamsGroupHeartbeatApi = api({
 })
 
 export type StreamsGroupHeartbeatRequest = Decoded<typeof streamsGroupHeartbeatApi.request>
-export type StreamsGroupHeartbeatRequestInit = Init<typeof streamsGroupHeartbeatApi.request>
 export type StreamsGroupHeartbeatResponse = Decoded<typeof streamsGroupHeartbeatApi.response>
 export type StreamsGroupHeartbeatResponseInit = Init<typeof streamsGroupHeartbeatApi.response>

@@ -29,6 +29,5 @@ export const syncGroupApi = api({
 })
 
 export type SyncGroupRequest = Decoded<typeof syncGroupApi.request>
-export type SyncGroupRequestInit = Init<typeof syncGroupApi.request>
 export type SyncGroupResponse = Decoded<typeof syncGroupApi.response>
 export type SyncGroupResponseInit = Init<typeof syncGroupApi.response>

@@ -50,6 +50,4 @@ export const txnOffsetCommitApi = api({
 })
 
 export type TxnOffsetCommitRequest = Decoded<typeof txnOffsetCommitApi.request>
-export type TxnOffsetCommitRequestInit = Init<typeof txnOffsetCommitApi.request>
-export type TxnOffsetCommitResponse = Decoded<typeof txnOffsetCommitApi.response>
 export type TxnOffsetCommitResponseInit = Init<typeof txnOffsetCommitApi.response>

@@ -19,6 +19,4 @@ export const unregisterBrokerApi = api({
 })
 
 export type UnregisterBrokerRequest = Decoded<typeof unregisterBrokerApi.request>
-export type UnregisterBrokerRequestInit = Init<typeof unregisterBrokerApi.request>
-export type UnregisterBrokerResponse = Decoded<typeof unregisterBrokerApi.response>
 export type UnregisterBrokerResponseInit = Init<typeof unregisterBrokerApi.response>

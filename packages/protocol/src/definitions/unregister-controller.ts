@@ -1,6 +1,6 @@
 // UnregisterController (94): removes a controller that will not come back. Weir asks Apache Kafka for it, and has no use for it itself.
 
-import { api, type Decoded, type Init, int16, int32, string } from '../schema.ts'
+import { api, int16, int32, string } from '../schema.ts'
 
 export const unregisterControllerApi = api({
   key: 94,
@@ -17,8 +17,3 @@ export const unregisterControllerApi = api({
     errorMessage: string({ nullable: true }),
   },
 })
-
-export type UnregisterControllerRequest = Decoded<typeof unregisterControllerApi.request>
-export type UnregisterControllerRequestInit = Init<typeof unregisterControllerApi.request>
-export type UnregisterControllerResponse = Decoded<typeof unregisterControllerApi.response>
-export type UnregisterControllerResponseInit = Init<typeof unregisterControllerApi.response>

@@ -34,6 +34,4 @@ export const updateFeaturesApi = api({
 })
 
 export type UpdateFeaturesRequest = Decoded<typeof updateFeaturesApi.request>
-export type UpdateFeaturesRequestInit = Init<typeof updateFeaturesApi.request>
-export type UpdateFeaturesResponse = Decoded<typeof updateFeaturesApi.response>
 export type UpdateFeaturesResponseInit = Init<typeof updateFeaturesApi.response>

@@ -50,5 +50,4 @@ export const updateRaftVoterApi = api({
 
 export type UpdateRaftVoterRequest = Decoded<typeof updateRaftVoterApi.request>
 export type UpdateRaftVoterRequestInit = Init<typeof updateRaftVoterApi.request>
-export type UpdateRaftVoterResponse = Decoded<typeof updateRaftVoterApi.response>
 export type UpdateRaftVoterResponseInit = Init<typeof updateRaftVoterApi.response>

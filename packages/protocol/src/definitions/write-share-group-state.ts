@@ -53,6 +53,4 @@ export const writeShareGroupStateApi = api({
 })
 
 export type WriteShareGroupStateRequest = Decoded<typeof writeShareGroupStateApi.request>
-export type WriteShareGroupStateRequestInit = Init<typeof writeShareGroupStateApi.request>
-export type WriteShareGroupStateResponse = Decoded<typeof writeShareGroupStateApi.response>
 export type WriteShareGroupStateResponseInit = Init<typeof writeShareGroupStateApi.response>

@@ -50,5 +50,4 @@ export const writeTxnMarkersApi = api({
 
 export type WriteTxnMarkersRequest = Decoded<typeof writeTxnMarkersApi.request>
 export type WriteTxnMarkersRequestInit = Init<typeof writeTxnMarkersApi.request>
-export type WriteTxnMarkersResponse = Decoded<typeof writeTxnMarkersApi.response>
 export type WriteTxnMarkersResponseInit = Init<typeof writeTxnMarkersApi.response>

@@ -9,15 +9,7 @@ import {
   consumerProtocolAssignment,
   consumerProtocolSubscription,
 } from '../embedded/consumer-protocol.ts'
-import {
-  controlRecordTypeSchema,
-  endTxnMarker,
-  kRaftVersionRecord,
-  leaderChangeMessage,
-  snapshotFooterRecord,
-  snapshotHeaderRecord,
-  votersRecord,
-} from '../embedded/control-records.ts'
+import { endTxnMarker } from '../embedded/control-records.ts'
 import { defaultPrincipalData } from '../embedded/principal-data.ts'
 import { requestHeader, responseHeader } from '../headers.ts'
 import {
@@ -56,12 +48,29 @@ export function hasWholeGolden(): boolean {
   return existsSync(WHOLE_GOLDEN)
 }
 
+/** Kafka's messages that have no table, because only KRaft nodes use them. */
+export const KRAFT_ONLY = new Set([
+  'AssignReplicasToDirs',
+  'BeginQuorumEpoch',
+  'ControllerRegistration',
+  'EndQuorumEpoch',
+  'FetchSnapshot',
+  'Vote',
+  'ControlRecordTypeSchema',
+  'KRaftVersionRecord',
+  'LeaderChangeMessage',
+  'SnapshotFooterRecord',
+  'SnapshotHeaderRecord',
+  'VotersRecord',
+])
+
 export function goldenLines(folder: URL, file: string): GoldenLine[] {
   const text = readFileSync(new URL(file, folder), 'utf8')
   return text
     .split('\n')
     .filter(line => line !== '')
     .map(line => withCurrentNames(JSON.parse(line) as GoldenLine))
+    .filter(line => !KRAFT_ONLY.has(line.api ?? line.name ?? ''))
 }
 
 /** Kafka 4.4 gave a field of StreamsGroupHeartbeat 0 another name. */
@@ -89,13 +98,7 @@ for (const message of [
   consumerProtocolSubscription,
   consumerProtocolAssignment,
   defaultPrincipalData,
-  controlRecordTypeSchema,
   endTxnMarker,
-  leaderChangeMessage,
-  snapshotHeaderRecord,
-  snapshotFooterRecord,
-  kRaftVersionRecord,
-  votersRecord,
   ...[offsetsTopicRecords, transactionTopicRecords, shareStateTopicRecords].flatMap(records =>
     Object.values(records).flatMap(({ key, value }) => [key, value]),
   ),

@@ -5,7 +5,6 @@
 // held. Messages wait until `deliver`.
 
 import { bootstrapSnapshot } from '../confchange.ts'
-import { describeEntry, describeMessage, describeStatus } from '../describe.ts'
 import { Raft } from '../raft.ts'
 import type {
   ConfigChangeKind,
@@ -16,6 +15,7 @@ import type {
   Ready,
   SnapshotMeta,
 } from '../types.ts'
+import { describeEntry, describeMessage, describeStatus } from './describe.ts'
 
 const LIMITS = {
   electionTicks: 10,

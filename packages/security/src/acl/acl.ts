@@ -52,7 +52,7 @@ export interface Acl {
   readonly permission: Permission
 }
 
-/** The operations that exist for each type of resource, as reported in `authorizedOperations`. */
+/** The operations that exist for each type of resource, in the order in which kafka-acls names them. */
 export const OPERATIONS_BY_TYPE: Readonly<Record<ResourceType, readonly AclOperation[]>> = {
   TOPIC: [
     'READ',

@@ -23,10 +23,6 @@ export class TransactionHistory {
     this.#fail = fail
   }
 
-  get unknownCount(): number {
-    return this.#transactions.size - this.committedCount - this.abortedCount
-  }
-
   begin(name: string, values: readonly string[]): void {
     this.#transactions.set(name, { values, decision: 'unknown' })
     for (const value of values) this.#transactionOf.set(value, name)

@@ -7,14 +7,13 @@ import { decodeGroupRecord, encodeGroupRecord, type GroupRecord, GroupShard } fr
 import { groupBudgets } from '../../limits/heap-shares.ts'
 import type { MetadataSubscriber } from '../../metadata/metadata-publisher.ts'
 import type { NodeSettings } from '../../metadata/node-settings.ts'
-import { ShardDirectory, type ShardDirectoryParts, type ShardRun } from '../shard-directory.ts'
+import { ShardDirectory, type ShardDirectoryParts } from '../shard-directory.ts'
 import { ClusterTopics } from './cluster-topics.ts'
 import { groupsConfigOf } from './groups-config.ts'
 
 export const OFFSETS_TOPIC = '__consumer_offsets'
 
 export type GroupShards = ShardDirectory<GroupRecord, GroupShard>
-export type GroupRun = ShardRun<GroupRecord, GroupShard>
 
 export interface GroupCoordinatorParts extends Omit<ShardDirectoryParts, 'configuredPartitions'> {
   readonly settings: NodeSettings

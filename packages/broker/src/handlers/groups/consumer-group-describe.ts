@@ -9,10 +9,9 @@ import {
   errorCode,
   errorCodes,
 } from '@weir/protocol'
-import { divide } from '../../access/divide.ts'
 import type { RequestContext } from '../../server/request-context.ts'
 import type { GroupServices, NodeServices } from '../services.ts'
-import { withOperations } from './describe-groups.ts'
+import { describeEachGroup } from './describe-each-group.ts'
 
 type Described = ConsumerGroupDescribeResponseInit['groups'][number]
 
@@ -21,50 +20,20 @@ export async function handleConsumerGroupDescribe(
   context: RequestContext,
   request: ConsumerGroupDescribeRequest,
 ): Promise<ConsumerGroupDescribeResponseInit> {
-  // Each once: a description may be large.
-  const groupIds = [...new Set(request.groupIds)]
-  const [allowed, refused] = divide(groupIds, groupId =>
-    services.authorizer.allows(context, 'DESCRIBE', 'GROUP', groupId),
-  )
-  const described = await services.groups.submitByShard<readonly Described[]>(
-    allowed.filter(groupId => groupId !== ''),
-    ids => (requestId, shard) => shard.describeConsumerGroups(requestId, ids),
-    (error, ids) => ids.map(groupId => failed(groupId, error)),
-  )
-  const shown = described.flat().map(each => withoutHiddenTopics(services, context, each))
-  const refusals = refused.map(groupId => failed(groupId, 'GROUP_AUTHORIZATION_FAILED'))
-  const byId = new Map([...shown, ...refusals].map(each => [each.groupId, each]))
-  byId.set('', { ...failed('', 'INVALID_GROUP_ID'), errorMessage: null })
-  const groups = groupIds.flatMap(groupId => byId.get(groupId) ?? [])
-  if (!request.includeAuthorizedOperations) return { groups }
-  return { groups: groups.map(group => withOperations(services, context, group)) }
-}
-
-/** A group with an assigned topic that the client may not see is not told at all. */
-function withoutHiddenTopics(
-  { authorizer }: NodeServices,
-  context: RequestContext,
-  group: Described,
-): Described {
-  for (const { assignment, targetAssignment } of group.members) {
-    for (const { topicName } of [
-      ...assignment.topicPartitions,
-      ...targetAssignment.topicPartitions,
-    ]) {
-      if (authorizer.allows(context, 'DESCRIBE', 'TOPIC', topicName)) continue
-      const refusal = failed(group.groupId, 'TOPIC_AUTHORIZATION_FAILED')
-      const errorMessage =
-        'The group has described topic(s) that the client is not authorized to describe.'
-      return { ...refusal, errorMessage }
-    }
-  }
-  return group
+  return await describeEachGroup<Described>(services, context, request, {
+    ask: ids => (requestId, shard) => shard.describeConsumerGroups(requestId, ids),
+    topicsOf: ({ members }) =>
+      members
+        .flatMap(member => [member.assignment, member.targetAssignment])
+        .flatMap(({ topicPartitions }) => topicPartitions.map(each => each.topicName)),
+    failed,
+  })
 }
 
 function failed(groupId: string, error: ErrorName): Described {
   return {
     errorCode: errorCode(error),
-    errorMessage: errorCodes[error].message,
+    errorMessage: groupId === '' ? null : messageOf(error),
     groupId,
     groupState: '',
     groupEpoch: 0,
@@ -72,4 +41,9 @@ function failed(groupId: string, error: ErrorName): Described {
     assignorName: '',
     members: [],
   }
+}
+
+function messageOf(error: ErrorName): string | null {
+  if (error !== 'TOPIC_AUTHORIZATION_FAILED') return errorCodes[error].message
+  return 'The group has described topic(s) that the client is not authorized to describe.'
 }

@@ -1,6 +1,6 @@
 // Messages and states as one line of text, for traces and scripted scenarios.
 
-import type { Entry, Message, RaftStatus } from './types.ts'
+import type { Entry, Message, RaftStatus } from '../types.ts'
 
 export function describeEntry(entry: Entry): string {
   const text = entry.kind === 'normal' ? JSON.stringify(entry.data.toString('latin1')) : entry.kind
