@@ -3,9 +3,11 @@
 // Without the hook an uncaught error still fails its file, with its stack.
 
 import hooks from 'node:async_hooks'
-import { syncBuiltinESMExports } from 'node:module'
+import { register, syncBuiltinESMExports } from 'node:module'
 
 const { createHook } = hooks
 const follows = ({ init, destroy }) => init !== undefined && destroy !== undefined
 hooks.createHook = callbacks => createHook(follows(callbacks) ? {} : callbacks)
 syncBuiltinESMExports()
+
+if (process.argv[1]?.endsWith('.test.ts')) register('./built-tests.mjs', import.meta.url)
