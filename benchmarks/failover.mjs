@@ -1,7 +1,4 @@
 #!/usr/bin/env node
-import { mkdtempSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 // What a failing node costs: three real processes, a steady load with acks=all on a topic with three
 // replicas and min.insync.replicas=2, and one failure after the other. For each, the longest time in which
 // nothing was acknowledged, and at the end of each whether a record that was acknowledged is lost,
@@ -11,6 +8,10 @@ import { join } from 'node:path'
 //
 // Cases: kill-leader, kill-follower, kill-controller (kill -9), pause-leader, pause-follower,
 // pause-controller (SIGSTOP for 5 s, then SIGCONT), rolling-restart (SIGTERM, each node in turn).
+
+import { mkdtempSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
   Cluster,

@@ -1,4 +1,10 @@
 #!/usr/bin/env node
+// Measures the schema registry with many subjects, and producing over REST beside kafkajs, on a node of its
+// own that is removed afterwards. Takes half a minute. Look-ups stand beside the same requests to an HTTP server
+// that does nothing: what that takes belongs to the machine.
+//
+//   measure-gateway.mjs [--subjects 10000] [--port PORT] [--seconds 4]      PORT and the next one are used
+
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
@@ -9,11 +15,6 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { Kafka, logLevel } from 'kafkajs'
 import { freePort } from '../scripts/lib/free-port.mjs'
-// Measures the schema registry with many subjects, and producing over REST beside kafkajs, on a node of its
-// own that is removed afterwards. Takes half a minute. Look-ups stand beside the same requests to an HTTP server
-// that does nothing: what that takes belongs to the machine.
-//
-//   measure-gateway.mjs [--subjects 10000] [--port PORT] [--seconds 4]      PORT and the next one are used
 import { startNode } from '../scripts/lib/node-process.mjs'
 
 const { values } = parseArgs({

@@ -1,7 +1,4 @@
 #!/usr/bin/env node
-import { mkdtempSync, readFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 // What many partitions cost: three real processes, each broker and controller, and partitions with three
 // replicas each. Prints what it measures, step by step: creation, idle, records in all of them, kill -9
 // of the active controller, the start after that, and a clean stop and start.
@@ -11,6 +8,10 @@ import { join } from 'node:path'
 //
 // --filled: how many partitions get a record. --profile: CPU profiles of the nodes that end by SIGTERM.
 // Behind each step, for each node: CPU seconds, longest hold of the event loop, memory.
+
+import { mkdtempSync, readFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
   Cluster,

@@ -1,14 +1,15 @@
 #!/usr/bin/env node
+// Bad and odd requests of groups, to Weir and to Apache Kafka side by side: error codes, epochs and
+// messages have to be the same.
+//   node scripts/compare/groups.mjs [--no-build] [--verbose] [--only START-OF-NAMES]
+// Kafka's jars are looked for in ${WEIR_CONFORMANCE_CACHE:-~/.cache/weir-conformance}/java/lib.
+
 import { spawn } from 'node:child_process'
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freePort } from '../lib/free-port.mjs'
 import { prepareKafka } from '../lib/kafka-peer.mjs'
-// Bad and odd requests of groups, to Weir and to Apache Kafka side by side: error codes, epochs and
-// messages have to be the same.
-//   node scripts/compare/groups.mjs [--no-build] [--verbose] [--only START-OF-NAMES]
-// Kafka's jars are looked for in ${WEIR_CONFORMANCE_CACHE:-~/.cache/weir-conformance}/java/lib.
 import { startArguments } from '../lib/node-process.mjs'
 import { readOptions } from '../lib/options.mjs'
 import { prepare } from '../prepare.mjs'

@@ -17,12 +17,9 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { JavaTools } from '../lib/java-tools.mjs'
 import { readOptions } from '../lib/options.mjs'
-import { basicInvocations } from './tools/basic.mjs'
+import { allRows } from './tools/all.mjs'
 import { callsOf } from './tools/calls.mjs'
 import { clientInvocations } from './tools/clients.mjs'
-import { clusterInvocations } from './tools/cluster.mjs'
-import { moreInvocations } from './tools/more.mjs'
-import { rareInvocations, shareInvocations, transactionInvocations } from './tools/rare.mjs'
 
 const options = readOptions({
   bootstrap: { type: 'string', default: process.env.WEIR_BOOTSTRAP ?? '127.0.0.1:9092' },
@@ -84,15 +81,11 @@ rootLogger.appenderRef.err.ref=err
 
 const calls = callsOf(options.bootstrap)
 const clients = clientInvocations(options.bootstrap, calls)
-const INVOCATIONS = [
-  ...basicInvocations(calls),
-  ...rareInvocations(calls),
-  ...clusterInvocations(calls, options.brokers.split(',').map(Number)),
-  ...transactionInvocations(calls),
-  ...shareInvocations(calls),
-  ...clients.invocations,
-  ...moreInvocations(calls, { bootstrap: options.bootstrap, dataDir: options['data-dir'] }),
-]
+const INVOCATIONS = allRows(calls, {
+  brokers: options.brokers.split(',').map(Number),
+  clientRows: clients.invocations,
+  dataDir: options['data-dir'],
+})
 
 function spell(text, side) {
   return text

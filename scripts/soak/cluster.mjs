@@ -1,7 +1,4 @@
 #!/usr/bin/env node
-import { mkdtempSync, readdirSync, readFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 // Three real processes whose nodes are killed, stopped, paused and robbed of what they had not synced, at
 // random, for minutes, under writers (one idempotent, one not, one with keys on a compacted topic), a
 // reader and a group. Exit code 1 if an acknowledged record is lost or has another offset, if an
@@ -14,6 +11,10 @@ import { join } from 'node:path'
 //
 // --calm: the longest time from the end of a fault to the next one. The data are left where they are
 // after a violation.
+
+import { mkdtempSync, readdirSync, readFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
   Cluster,

@@ -1,7 +1,4 @@
 #!/usr/bin/env node
-import { mkdtempSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 // Money transfers on three real processes, one of which is killed with -9 every few seconds. Ten clients move
 // money between their accounts: each transfer is a transaction that writes a debit, a credit and two balances.
 // Exit code 1 if a read_committed look ever finds a wrong sum, if a transfer that was committed is missing or
@@ -10,6 +7,10 @@ import { join } from 'node:path'
 //   node scripts/soak/money-transfers.mjs [--minutes 10] [--every 20] [--clients 10] [--seed N] [--port 24292] [--dir DIR]
 //
 // --every: seconds between two kills. The data are left where they are after a violation.
+
+import { mkdtempSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
   Cluster,

@@ -1,7 +1,4 @@
 #!/usr/bin/env node
-import { mkdtempSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 // Workers of a share group on three real processes, one of which is killed with -9 every few seconds. Some
 // records are released on purpose, and some workers leave and come back. Exit code 1 if a record that was
 // accepted is accepted again, if a delivery count falls, or if an acknowledged record is never worked on.
@@ -9,6 +6,10 @@ import { join } from 'node:path'
 //   node scripts/soak/shares.mjs [--minutes 10] [--every 20] [--workers 8] [--seed N] [--port 24392] [--dir DIR]
 //
 // --every: seconds between two kills. The data are left where they are after a violation.
+
+import { mkdtempSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
   Cluster,

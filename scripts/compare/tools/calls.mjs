@@ -20,6 +20,7 @@ export function callsOf(bootstrap) {
   })
 
   const tool = (name, ...args) => ({ tool: name, args: [...address, ...args] })
+  const bare = (name, ...args) => ({ tool: name, args })
   const reassign = (file, json, ...args) => ({
     ...tool('kafka-reassign-partitions', ...args),
     files: { [file]: JSON.stringify(json) },
@@ -40,6 +41,7 @@ export function callsOf(bootstrap) {
     consume,
     deleteRecords,
     tool,
+    bare,
     reassign,
     electFile,
     anyOrder,

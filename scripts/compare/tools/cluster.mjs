@@ -1,7 +1,8 @@
-// Rows of compare/tools.mjs about operating a cluster.
+// Rows of compare/tools.mjs for the tools that operate a cluster: kafka-reassign-partitions, kafka-leader-election,
+// kafka-metadata-quorum, kafka-features, kafka-log-dirs and kafka-cluster.
 
 /** Operating a cluster: `brokers` are its ids, of which a single one leaves little to move. */
-export function clusterInvocations(
+export function clusterRows(
   { address, topics, configs, tool, reassign, electFile, anyOrder },
   brokers,
 ) {
@@ -90,5 +91,20 @@ export function clusterInvocations(
     logDirs('--describe', '--topic-list', '$T-none'),
     logDirs(),
     topics('--delete', '--topic', '$T-move'),
+  ]
+}
+
+export function controllerRows({ tool, address }) {
+  const cluster = (...args) => ({ tool: 'kafka-cluster', args })
+  const remove = ['remove-controller', '-i', '99', '-d', 'AAAAAAAAAAAAAAAAAAAAAQ', '--unregister']
+  return [
+    cluster('api-versions', ...address),
+    cluster('api-versions'),
+    cluster('unregister-controller', ...address, '--id', '99'),
+    cluster('unregister-controller', ...address),
+    cluster('wrong', ...address),
+    tool('kafka-broker-api-versions'),
+    tool('kafka-metadata-quorum', ...remove, '--dry-run'),
+    tool('kafka-metadata-quorum', ...remove),
   ]
 }

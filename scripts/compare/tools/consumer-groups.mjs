@@ -1,0 +1,112 @@
+// Rows of compare/tools.mjs for kafka-consumer-groups.
+
+export function groupRows({ groups }) {
+  return [
+    groups('--describe', '--group', '$G'),
+    groups('--describe', '--group', '$G', '--state'),
+    groups('--describe', '--group', '$G', '--members'),
+    groups('--describe', '--group', '$G', '--members', '--verbose'),
+    groups('--describe', '--group', '$G', '--verbose'),
+    groups('--describe', '--group', '$G-missing'),
+    groups('--group', '$G', '--topic', '$T-one', '--reset-offsets', '--to-earliest'),
+    groups('--group', '$G', '--topic', '$T-one', '--reset-offsets', '--to-earliest', '--execute'),
+    groups('--group', '$G', '--topic', '$T-one', '--reset-offsets', '--to-latest', '--execute'),
+    groups(
+      '--group',
+      '$G',
+      '--topic',
+      '$T-one:0',
+      '--reset-offsets',
+      '--shift-by',
+      '-3',
+      '--execute',
+    ),
+    groups(
+      '--group',
+      '$G',
+      '--topic',
+      '$T-one',
+      '--reset-offsets',
+      '--to-offset',
+      '99',
+      '--dry-run',
+    ),
+    groups(
+      '--group',
+      '$G',
+      '--topic',
+      '$T-one',
+      '--reset-offsets',
+      '--to-datetime',
+      '2020-01-01T00:00:00.000',
+      '--dry-run',
+    ),
+    groups(
+      '--group',
+      '$G',
+      '--topic',
+      '$T-one',
+      '--reset-offsets',
+      '--by-duration',
+      'PT0S',
+      '--dry-run',
+    ),
+    groups(
+      '--group',
+      '$G',
+      '--all-topics',
+      '--reset-offsets',
+      '--to-current',
+      '--export',
+      '--dry-run',
+    ),
+    {
+      ...groups('--group', '$G', '--reset-offsets', '--from-file', '$F/plan.csv', '--dry-run'),
+      files: { 'plan.csv': '$T-one,0,2\n' },
+    },
+    groups('--group', '$G', '--reset-offsets', '--to-earliest'),
+    groups('--group', '$G', '--topic', '$T-one', '--reset-offsets'),
+    groups('--delete-offsets', '--group', '$G', '--topic', '$T-one'),
+    groups('--delete', '--group', '$G'),
+    groups('--delete', '--group', '$G-missing'),
+    groups('--describe'),
+  ]
+}
+
+export function groupOptionRows({ groups, anyOrder }) {
+  return [
+    anyOrder(groups('--describe', '--group', '$G2', '--group', '$G-none')),
+    groups('--describe', '--group', '$G2', '--members', '--state'),
+    groups('--list', '--state', 'stable'),
+    groups(
+      '--group',
+      '$G2',
+      '--reset-offsets',
+      '--to-earliest',
+      '--all-topics',
+      '--dry-run',
+      '--execute',
+    ),
+    anyOrder(
+      groups('--group', '$G2', '--reset-offsets', '--to-earliest', '--all-topics', '--dry-run'),
+    ),
+    groups('--group', '$G2', '--topic', '$T-none', '--reset-offsets', '--to-latest', '--dry-run'),
+    anyOrder(
+      groups(
+        '--group',
+        '$G2',
+        '--topic',
+        '$T-more:0',
+        '--topic',
+        '$T-more:1',
+        '--reset-offsets',
+        '--to-offset',
+        '1',
+        '--export',
+        '--dry-run',
+      ),
+    ),
+    groups('--delete', '--group', '$G2', '--group', '$G-none'),
+    anyOrder(groups('--delete-offsets', '--group', '$G-none', '--topic', '$T-more')),
+  ]
+}
