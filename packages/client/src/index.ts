@@ -8,7 +8,6 @@ export {
   type AclOperation,
   type AclPattern,
   type AclPatternType,
-  type AclPermission,
   type AclResourceType,
   ANY_ACL,
   createAcls,
@@ -20,7 +19,6 @@ export {
 } from './admin/acls.ts'
 export {
   type DescribedBroker,
-  type DescribedCluster,
   describeCluster,
   liveBrokers,
   unregisterBroker,
@@ -32,13 +30,11 @@ export {
   type ConfigEntry,
   type ConfigResource,
   type ConfigResourceType,
-  type DescribedResource,
   describeConfigs,
   listConfigResources,
 } from './admin/configs.ts'
 export {
   type DeadLetter,
-  type DeadLetterLog,
   deadLetterTopicOf,
   openDeadLetters,
   waitingLetters,
@@ -49,12 +45,7 @@ export {
   ORIGIN_HEADER,
 } from './admin/dead-letters/headers.ts'
 export { redriveNoteOf } from './admin/dead-letters/ledger.ts'
-export {
-  type ChosenLetter,
-  chosenLetter,
-  Redrive,
-  type RedriveOptions,
-} from './admin/dead-letters/redrive.ts'
+export { type ChosenLetter, chosenLetter, Redrive } from './admin/dead-letters/redrive.ts'
 export {
   createDelegationToken,
   type DelegationToken,
@@ -64,7 +55,6 @@ export {
 } from './admin/delegation-tokens.ts'
 export { type ElectionOutcome, type ElectionType, electLeaders } from './admin/elections.ts'
 export {
-  type DescribedFeatures,
   describeFeatures,
   type Feature,
   type FeatureUpdate,
@@ -75,7 +65,6 @@ export {
   groupLag,
   type PartitionLag,
   recordLag,
-  type TotalLag,
   totalLag,
 } from './admin/group-lag.ts'
 export {
@@ -83,7 +72,6 @@ export {
   commitGroupOffsets,
   deleteGroupOffsets,
   fetchGroupOffsets,
-  type OffsetToCommit,
 } from './admin/group-offsets.ts'
 export {
   type DescribedGroup,
@@ -93,12 +81,7 @@ export {
   type ListedGroup,
   listGroups,
 } from './admin/groups.ts'
-export {
-  alterReplicaLogDirs,
-  type DescribedLogDir,
-  describeLogDirs,
-  type LogDirMove,
-} from './admin/log-dirs.ts'
+export { alterReplicaLogDirs, describeLogDirs } from './admin/log-dirs.ts'
 export {
   NothingToShiftError,
   type PlannedOffset,
@@ -113,8 +96,6 @@ export {
   OFFSET_EARLIEST,
   OFFSET_LATEST,
   OFFSET_MAX_TIMESTAMP,
-  type OffsetAnswer,
-  type OffsetQuery,
 } from './admin/offsets.ts'
 export {
   type ActiveProducer,
@@ -140,7 +121,6 @@ export {
 } from './admin/quorum.ts'
 export {
   alterQuotas,
-  type DescribedQuota,
   describeQuotas,
   type QuotaEntityNames,
   type QuotaEntityType,
@@ -150,8 +130,6 @@ export {
   alterReassignments,
   listReassignments,
   type OngoingReassignment,
-  type PartitionTarget,
-  type ReassignmentOutcome,
 } from './admin/reassignments.ts'
 export {
   firstScramUser,
@@ -185,7 +163,6 @@ export {
   describeTopicPartitions,
   listTopics,
   type NewTopic,
-  type TopicOutcome,
 } from './admin/topics.ts'
 export {
   type DescribedTransaction,
@@ -194,20 +171,13 @@ export {
   type ListedTransaction,
   listTransactions,
 } from './admin/transactions.ts'
-export {
-  type BrokerInfo,
-  Cluster,
-  type ClusterOptions,
-  type PartitionInfo,
-  type TopicInfo,
-} from './cluster.ts'
+export { Cluster, type ClusterOptions, type PartitionInfo, type TopicInfo } from './cluster.ts'
 export { Connection, type ConnectionOptions } from './connection.ts'
 export { ClientError, isPassing } from './errors.ts'
 export type { ConsumerRecord } from './fetch-decoder.ts'
 export { Fetcher, type FetcherOptions, type StartPosition } from './fetcher.ts'
-export { GroupConsumer, type GroupConsumerOptions } from './group/group-consumer.ts'
-export type { PartitionOutcome } from './leaders.ts'
-export { murmur2, partitionOfKey } from './murmur2.ts'
+export { GroupConsumer } from './group/group-consumer.ts'
+export { partitionOfKey } from './murmur2.ts'
 export type { RecordMetadata } from './partition-queue.ts'
 export {
   Producer,
@@ -226,8 +196,4 @@ export { loadClientTls } from './security/tls-material.ts'
 export { ShareConsumer, type ShareConsumerOptions } from './share/share-consumer.ts'
 export type { ShareRecord } from './share/share-record.ts'
 export { partitionKey, type TopicPartition } from './topic-partition.ts'
-export {
-  type TransactionalBatch,
-  TransactionalProducer,
-  type TransactionalProducerOptions,
-} from './transactional-producer.ts'
+export { type TransactionalBatch, TransactionalProducer } from './transactional-producer.ts'
