@@ -14,10 +14,8 @@ export { firstTimestamp } from './metrics/first-timestamp.ts'
 export { committedOffsets, listGroups } from './metrics/group-metrics.ts'
 export type { WeirNode } from './node/weir-node.ts'
 export type { Partition } from './partition/partition.ts'
-export type { Writer } from './partition/record-writers.ts'
 export type { PeerRequest, PeerResponse } from './peers/console-peers.ts'
 export { callController } from './server/call-controller.ts'
-export type { ClientError } from './server/client-errors.ts'
 export {
   ANONYMOUS,
   CLUSTER_NODE,

@@ -1,5 +1,6 @@
 // "Why may ada not write to orders?": the question is in the address, and the rule is the answer.
 
+import type { AccessDecision } from '@weir/console-api/types'
 import { useState } from 'preact/hooks'
 import { nameOf, wordOf } from './access-words.ts'
 import { me } from './api.ts'
@@ -7,16 +8,6 @@ import { usePolled } from './live.ts'
 import { setQuery, usePlace } from './router.tsx'
 import { Text } from './text.tsx'
 import { Freshness } from './ui.tsx'
-
-interface Answer {
-  readonly principal: string
-  readonly host: string
-  readonly operation: string
-  readonly type: string
-  readonly name: string
-  readonly isAllowed: boolean
-  readonly reason: string
-}
 
 const OPERATIONS: Readonly<Record<string, readonly string[]>> = {
   topic: [
@@ -47,7 +38,7 @@ export function AccessQuestion() {
   const { query } = usePlace()
   const isAsked = query.has('operation')
   const asked = String(new URLSearchParams(ASKED.map(each => [each, query.get(each) ?? ''])))
-  const live = usePolled<Answer>(isAsked ? `access/why?${asked}` : null, 10_000)
+  const live = usePolled<AccessDecision>(isAsked ? `access/why?${asked}` : null, 10_000)
   return (
     <>
       {/* What is typed stays while the page renders; another question makes another form. */}
@@ -112,7 +103,7 @@ function QuestionForm({ query }: { readonly query: URLSearchParams }) {
   )
 }
 
-function Verdict({ answer }: { readonly answer: Answer }) {
+function Verdict({ answer }: { readonly answer: AccessDecision }) {
   const { principal, host, operation, type, name, isAllowed, reason } = answer
   const resource = type === 'CLUSTER' ? 'cluster' : `${wordOf(type)}/${name}`
   const command = `weir acls add ${nameOf(principal)} ${wordOf(operation)} ${resource}`

@@ -1,6 +1,7 @@
 // Who may do what: users, ACLs and quotas, as far as one may see them; and why somebody may (not) do
 // something.
 
+import type { Access, Acl } from '@weir/console-api/types'
 import { AccessQuestion } from './access-question.tsx'
 import { nameOf, wordOf } from './access-words.ts'
 import { me } from './api.ts'
@@ -9,28 +10,6 @@ import { usePolled } from './live.ts'
 import { Link, useTyped } from './router.tsx'
 import { Text } from './text.tsx'
 import { Freshness } from './ui.tsx'
-
-interface Acl {
-  readonly principal: string
-  readonly host: string
-  readonly operation: string
-  readonly isAllowed: boolean
-  readonly type: string
-  readonly name: string
-  readonly isPrefix: boolean
-}
-
-interface Access {
-  readonly hasAuthorizer: boolean
-  readonly superUsers: readonly string[]
-  readonly users: readonly { readonly name: string; readonly mechanisms: readonly string[] }[]
-  readonly acls: readonly Acl[]
-  readonly quotas: readonly {
-    readonly entity: readonly (readonly [type: string, name: string | null])[]
-    readonly values: readonly (readonly [key: string, value: number])[]
-  }[]
-  readonly lacks: Readonly<Record<'users' | 'acls' | 'quotas', string | null>>
-}
 
 const EVERY_MS = 30_000
 /** More rows would be slow, and nobody reads them. */

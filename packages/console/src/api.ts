@@ -1,23 +1,7 @@
 // Calls of the API.
 
+import type { Me } from '@weir/console-api/types'
 import { Store } from './store.ts'
-
-export interface Me {
-  readonly user: string
-  /** Null: what the ACLs allow may be changed. */
-  readonly whyReadOnly: string | null
-  readonly isLoggedIn: boolean
-  readonly csrfToken: string | null
-  readonly isReadOnly: boolean
-  readonly login: 'password' | 'code'
-  readonly cluster: { readonly id: string; readonly label: string }
-  readonly nodeId: number
-  readonly nodes: number
-  readonly topics: number
-  readonly address: string | null
-  readonly features: readonly string[]
-  readonly createTopic: string | null
-}
 
 export const me = new Store<Me | null>(null)
 

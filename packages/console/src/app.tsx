@@ -1,8 +1,9 @@
 // The frame of all pages: what cluster this is, where one can go, and who one is.
 
+import type { Me } from '@weir/console-api/types'
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import { call, loadMe, type Me, me } from './api.ts'
+import { call, loadMe, me } from './api.ts'
 import { GlobalSearch } from './global-search.tsx'
 import { isHelpOpen, KEYS, onKey } from './keys.ts'
 import { Login } from './login.tsx'

@@ -1,5 +1,6 @@
 // Who changed what through the console, and how to bring it back.
 
+import type { ChangeList, ChangeRow } from '@weir/console-api/types'
 import { useState } from 'preact/hooks'
 import { call, me } from './api.ts'
 import { useLive } from './live.ts'
@@ -7,22 +8,11 @@ import { tell } from './store.ts'
 import { Text } from './text.tsx'
 import { Button, Failure, Freshness, Time } from './ui.tsx'
 
-interface Change {
-  readonly id: string
-  readonly timeMs: number
-  readonly user: string
-  readonly host: string
-  readonly what: string
-  readonly refusal: string | null
-  readonly canUndo: boolean
-  readonly isUndone: boolean
-}
-
 export function Changes() {
-  const live = useLive<{ readonly changes: readonly Change[] }>('changes')
+  const live = useLive<ChangeList>('changes')
   const [error, setError] = useState<Error | null>(null)
   const lack = me.value?.whyReadOnly
-  const undo = async ({ id, what }: Change) => {
+  const undo = async ({ id, what }: ChangeRow) => {
     try {
       await call('POST', `changes/${id}/undo`, {})
       setError(null)

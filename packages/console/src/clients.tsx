@@ -1,49 +1,20 @@
 // Who is connected, what each client writes and reads, and the errors that it got, with their meaning.
 
+import type { Client, ClientsInUse, TopicUse } from '@weir/console-api/types'
 import { useRef } from 'preact/hooks'
 import { ago, count, plural, size } from './format.ts'
 import { useLive } from './live.ts'
 import { Link, path, useTyped } from './router.tsx'
 import { Text } from './text.tsx'
-import type { SilentNode } from './types.ts'
 import { Freshness, Silent, Time } from './ui.tsx'
-
-interface TopicUse {
-  readonly topic: string
-  readonly receivedBytes: number
-  readonly sentBytes: number
-}
-
-interface Client {
-  readonly clientId: string
-  readonly user: string
-  readonly host: string
-  readonly software: string
-  readonly connections: number
-  readonly sinceMs: number | null
-  readonly topics: readonly TopicUse[]
-  readonly errors: readonly {
-    readonly error: string
-    readonly topic: string | null
-    readonly message: string
-    readonly count: number
-    readonly lastMs: number
-  }[]
-}
-
-interface Answer {
-  readonly clients: readonly Client[]
-  readonly silent: readonly SilentNode[]
-  readonly nowMs: number
-}
 
 const keyOf = ({ clientId, user, host }: Client) => `${clientId} ${user} ${host}`
 
 /** Bytes a second by client and topic, from this answer and the one before. */
 function useRates(
-  answer: Answer | null,
+  answer: ClientsInUse | null,
 ): (client: Client, use: TopicUse) => [number, number] | null {
-  const answers = useRef<readonly Answer[]>([])
+  const answers = useRef<readonly ClientsInUse[]>([])
   if (answer !== null && answers.current.at(-1) !== answer) {
     answers.current = [...answers.current, answer].slice(-2)
   }
@@ -68,7 +39,7 @@ export function ClientList({
   readonly topic?: string
   readonly words?: string
 }) {
-  const live = useLive<Answer>(
+  const live = useLive<ClientsInUse>(
     topic === undefined ? 'clients' : `clients?topic=${encodeURIComponent(topic)}`,
   )
   const ratesOf = useRates(live.data)

@@ -1,5 +1,11 @@
 // Dead letters: which topics have them, why they died, and their way back.
 
+import type {
+  LetterSummary,
+  LetterTopics,
+  RedriveEffect,
+  RedriveProgress,
+} from '@weir/console-api/types'
 import { useState } from 'preact/hooks'
 import { call, me } from './api.ts'
 import { count, plural } from './format.ts'
@@ -7,17 +13,7 @@ import { useLive, usePolled } from './live.ts'
 import { Link, path } from './router.tsx'
 import { tell } from './store.ts'
 import { Text } from './text.tsx'
-import type { SilentNode } from './types.ts'
 import { Button, Failure, Freshness, Silent, Time } from './ui.tsx'
-
-interface LetterTopics {
-  readonly topics: readonly {
-    readonly topic: string
-    readonly records: number
-    readonly newestMs: number
-  }[]
-  readonly silent: readonly SilentNode[]
-}
 
 export function DeadLetters() {
   const live = useLive<LetterTopics>('dead-letters')
@@ -68,35 +64,11 @@ export function DeadLetters() {
   )
 }
 
-interface Reason {
-  readonly reason: string
-  readonly count: number
-  readonly sentBack: number
-  readonly newestMs: number
-  readonly topics: readonly string[]
-}
-
-interface Redrive {
-  readonly id: string
-  readonly total: number
-  readonly sent: number
-  readonly endedMs: number | null
-  readonly failure: string | null
-  readonly isCancelled: boolean
-}
-
-interface Letters {
-  readonly letters: number
-  readonly isAll: boolean
-  readonly reasons: readonly Reason[]
-  readonly redrives: readonly Redrive[]
-}
-
 const WATCH_MS = 1_000
 
 export function DeadLetterTopic({ topic }: { readonly topic: string }) {
   const [isWatching, setWatching] = useState(false)
-  const live = usePolled<Letters>(
+  const live = usePolled<LetterSummary>(
     `dead-letters/${encodeURIComponent(topic)}`,
     isWatching ? WATCH_MS : 10_000,
   )
@@ -125,11 +97,7 @@ export function DeadLetterTopic({ topic }: { readonly topic: string }) {
         rate: Number(rate),
         ...(limit === undefined ? {} : { limit }),
       }
-      const { total, tooOften } = await call<{ total: number; tooOften: number }>(
-        'POST',
-        'redrives',
-        body,
-      )
+      const { total, tooOften } = await call<RedriveEffect>('POST', 'redrives', body)
       const rest = tooOften > 0 ? `; ${plural(tooOften, 'record')} died 3 times and stay` : ''
       tell(`${plural(total, 'record')} on the way back${rest}`)
       setError(null)
@@ -239,7 +207,7 @@ export function DeadLetterTopic({ topic }: { readonly topic: string }) {
 }
 
 function RedriveState(props: {
-  readonly redrive: Redrive
+  readonly redrive: RedriveProgress
   readonly lack: string | null | undefined
   readonly onFailure: (error: Error) => void
 }) {

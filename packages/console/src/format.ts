@@ -77,3 +77,6 @@ export function parseTime(text: string): number | null {
   const timeMs = Date.parse(isUtc.value ? `${text}Z` : text)
   return Number.isNaN(timeMs) ? null : timeMs
 }
+
+/** The words for the `health` of a partition. */
+export const HEALTH = ['in sync', 'copies missing', 'refuses writes', 'no leader'] as const

@@ -1,5 +1,6 @@
 // The box at the top: topics (and groups) by a part of their name, at once.
 
+import type { Names } from '@weir/console-api/types'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { call, me } from './api.ts'
 import { go, path } from './router.tsx'
@@ -33,10 +34,10 @@ function load(freshMs = FRESH_MS): Promise<void> {
 }
 
 async function loadNames(): Promise<void> {
-  const topics = await call<{ name: string[] }>('GET', 'topics?names=1')
+  const topics = await call<Names>('GET', 'topics?names=1')
   const found = topics.name.map(name => ({ kind: 'topic', name, to: path('topics', name) }))
   const groups = me.value?.features.includes('groups')
-    ? (await call<{ name: string[] }>('GET', 'groups?names=1')).name
+    ? (await call<Names>('GET', 'groups?names=1')).name
     : []
   names = [...found, ...groups.map(name => ({ kind: 'group', name, to: path('groups', name) }))]
 }

@@ -1,5 +1,6 @@
 // One group: is it behind, how long, does it catch up, and who reads what.
 
+import type { Group, GroupHistory } from '@weir/console-api/types'
 import { useEffect, useState } from 'preact/hooks'
 import { call } from './api.ts'
 import { Chart } from './chart.tsx'
@@ -10,44 +11,6 @@ import { MoveForm } from './move-form.tsx'
 import { go, Link, path } from './router.tsx'
 import { Text } from './text.tsx'
 import { Button, Failure, Freshness } from './ui.tsx'
-
-interface GroupPartition {
-  readonly topic: string
-  readonly partition: number
-  readonly committed: string | null
-  readonly end: string
-  readonly records: number
-  readonly lostRecords: number
-  readonly behindMs: number
-  readonly lossMs: number | null
-  readonly member: { readonly clientId: string; readonly host: string } | null
-}
-
-export interface Group {
-  readonly name: string
-  readonly type: string
-  readonly members: number
-  readonly records: number
-  readonly behindMs: number
-  readonly lostRecords: number
-  readonly lossMs: number | null
-  readonly status: string
-  readonly readsPerSecond: number | null
-  readonly getsPerSecond: number
-  readonly caughtUpMs: number | null
-  readonly topics: readonly string[]
-  readonly partitions: readonly GroupPartition[]
-  readonly unknownPartitions?: readonly string[]
-  readonly waitingMove: string | null
-  readonly waitingUntilMs?: number | null
-  readonly droppedMove?: string | null
-  readonly lacks: { readonly move: string | null }
-}
-
-interface History {
-  readonly timeMs: readonly number[]
-  readonly behindMs: readonly (number | null)[]
-}
 
 const HISTORY_MS = 5 * 60_000
 const BAD: ReadonlySet<string> = new Set([
@@ -86,7 +49,7 @@ function sentence(group: Group): string {
 
 export function GroupPage({ name }: { readonly name: string }) {
   const live = useLive<Group>(`groups/${encodeURIComponent(name)}`)
-  const history = usePolled<History>(`groups/${encodeURIComponent(name)}/history`, HISTORY_MS)
+  const history = usePolled<GroupHistory>(`groups/${encodeURIComponent(name)}/history`, HISTORY_MS)
   const [isMoving, setMoving] = useState(false)
   const group = live.data
   const isQueue = group?.type === 'share'

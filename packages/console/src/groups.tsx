@@ -1,26 +1,11 @@
 // All groups: who is behind, how long, and what will be lost.
 
+import type { GroupColumns } from '@weir/console-api/types'
 import { count, duration, plural } from './format.ts'
 import { useLive } from './live.ts'
 import { Link, path, useTyped } from './router.tsx'
 import { Text } from './text.tsx'
-import type { SilentNode } from './types.ts'
 import { Freshness, Silent } from './ui.tsx'
-
-export interface GroupColumns {
-  readonly name: readonly string[]
-  readonly state: readonly string[]
-  readonly type: readonly string[]
-  readonly members: readonly number[]
-  readonly records: readonly number[]
-  readonly unknownPartitions: readonly (readonly string[])[]
-  readonly behindMs: readonly number[]
-  readonly lostRecords: readonly number[]
-  readonly lossMs: readonly (number | null)[]
-  readonly topics: readonly (readonly string[])[]
-  readonly topicBehindMs: readonly (readonly number[])[]
-  readonly silent: readonly SilentNode[]
-}
 
 const MINUTE = 60_000
 const HOUR = 60 * MINUTE

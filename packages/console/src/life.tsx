@@ -1,46 +1,12 @@
 // What became of a record: written, copied, read by whom, dead or not, and when it goes.
 
+import type { RecordTimeline, Writer } from '@weir/console-api/types'
 import { ago, count, duration, exactTime } from './format.ts'
 import { usePolled } from './live.ts'
 import { Link, path } from './router.tsx'
 import { isUtc, useStore } from './store.ts'
 import { Text } from './text.tsx'
-import type { ShownRecord } from './types.ts'
 import { Freshness } from './ui.tsx'
-
-interface Writer {
-  readonly clientId: string
-  readonly user: string
-  readonly host: string
-  readonly software: string
-}
-
-interface Life {
-  readonly timeMs: number
-  readonly storage: {
-    readonly codec: string
-    readonly batchRecords: number
-    readonly isTransactional: boolean
-    readonly on: readonly number[]
-    readonly copies: number
-    readonly writer: Writer | null
-  } | null
-  readonly readers: readonly {
-    readonly group: string
-    readonly isRead: boolean
-    readonly readMs: number | null
-    readonly behindMs: number
-  }[]
-  readonly letters: readonly {
-    readonly topic: string
-    readonly partition: number
-    readonly offset: string
-    readonly timeMs: number
-    readonly reason: string
-  }[]
-  readonly newer: ShownRecord | null
-  readonly deletedMs: number | null
-}
 
 const EVERY_MS = 15_000
 
@@ -50,7 +16,7 @@ export function LifeView(props: {
   readonly offset: string
 }) {
   const { topic, partition, offset } = props
-  const live = usePolled<Life>(
+  const live = usePolled<RecordTimeline>(
     `topics/${encodeURIComponent(topic)}/${partition}/${offset}/life`,
     EVERY_MS,
   )

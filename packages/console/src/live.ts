@@ -1,6 +1,7 @@
 // Data that stays fresh while its page is visible. All parts of the page share one stream of events. Hidden
 // pages have none, since a browser opens only six connections to a host.
 
+import type { Difference } from '@weir/console-api/types'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { CallError, call, loadMe, me } from './api.ts'
 
@@ -11,9 +12,6 @@ export interface Live<T> {
   readonly staleSince: number | null
   reload(): void
 }
-
-/** `[value]` is a new value, `[]` one that is gone; else the changes are within, by key. */
-type Difference = readonly unknown[] | { readonly [key: string]: Difference }
 
 interface Answer {
   value: unknown
@@ -32,7 +30,7 @@ const CHECK_MS = 1_000
 /** What was there is deleted, or not for this user any more: it is no old answer to go on with. */
 const isGone = (status: number) => status === 401 || status === 403 || status === 404
 
-const isWhole = (difference: Difference): difference is readonly unknown[] =>
+const isWhole = (difference: Difference): difference is readonly [unknown] | readonly [] =>
   Array.isArray(difference)
 
 function applied(before: unknown, difference: Difference): unknown {

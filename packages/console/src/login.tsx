@@ -1,7 +1,8 @@
 // The form that logs a user in to the console.
 
+import type { Me } from '@weir/console-api/types'
 import { useState } from 'preact/hooks'
-import { call, loadMe, type Me } from './api.ts'
+import { call, loadMe } from './api.ts'
 import { Dialog, Failure } from './ui.tsx'
 
 export function Login({ who, onClose }: { readonly who: Me; readonly onClose: () => void }) {

@@ -1,23 +1,12 @@
 // Moves a group to a time or a place. The effect is there before anything happens.
 
+import type { Group, MoveEffect } from '@weir/console-api/types'
 import { useEffect, useState } from 'preact/hooks'
 import { call } from './api.ts'
 import { isoText, parseTime, plural } from './format.ts'
-import type { Group } from './group.tsx'
 import { isUtc, tell } from './store.ts'
 import { Inline } from './text.tsx'
-import type { ShownRecord } from './types.ts'
 import { Dialog, Failure } from './ui.tsx'
-
-interface Effect {
-  readonly againRecords: number
-  readonly skippedRecords: number
-  readonly backPartitions: number
-  readonly forwardPartitions: number
-  readonly members: number
-  readonly first: ShownRecord | null
-  readonly isWaiting?: boolean
-}
 
 const WAYS = [
   ['time', 'a time'],
@@ -40,7 +29,7 @@ export function MoveForm({
   const [time, setTime] = useState(isoText(Date.now() - HOUR).slice(0, 16))
   const [by, setBy] = useState('-100')
   const [topic, setTopic] = useState('')
-  const [effect, setEffect] = useState<Effect | null>(null)
+  const [effect, setEffect] = useState<MoveEffect | null>(null)
   const [error, setError] = useState<Error | null>(null)
   const to = `groups/${encodeURIComponent(group.name)}/offsets`
   const body = {
@@ -55,7 +44,7 @@ export function MoveForm({
     setEffect(null)
     let isOld = false
     const timer = setTimeout(() => {
-      call<Effect>('POST', `${to}?dryRun=1`, body).then(
+      call<MoveEffect>('POST', `${to}?dryRun=1`, body).then(
         answer => {
           if (isOld) return
           setError(null)
@@ -72,7 +61,7 @@ export function MoveForm({
   const apply = async (event: Event) => {
     event.preventDefault()
     try {
-      const done = await call<Effect>('POST', to, { ...body, whenEmpty: true })
+      const done = await call<MoveEffect>('POST', to, { ...body, whenEmpty: true })
       tell(
         done.isWaiting
           ? `${group.name} moves when its last member has left`
@@ -142,7 +131,7 @@ export function MoveForm({
   )
 }
 
-function EffectText({ effect }: { readonly effect: Effect }) {
+function EffectText({ effect }: { readonly effect: MoveEffect }) {
   const { againRecords, skippedRecords, backPartitions, forwardPartitions, members, first } = effect
   return (
     <>

@@ -1,30 +1,13 @@
 // The nodes of the cluster: which is away, since when, and how full their disks are.
 
+import type { ClusterNode, ClusterNodes } from '@weir/console-api/types'
 import { count, size } from './format.ts'
 import { useLive } from './live.ts'
-import { type Disk, diskText } from './overview.tsx'
+import { diskText } from './overview.tsx'
 import { Freshness, Time } from './ui.tsx'
 
-interface Node {
-  readonly nodeId: number
-  readonly address: string
-  readonly rack: string | null
-  readonly isActive: boolean
-  readonly isController: boolean
-  readonly isLeader: boolean
-  readonly silent: string | null
-  readonly lastSeenMs: number | null
-  readonly version?: string
-  readonly bytesInPerSecond?: number
-  readonly bytesOutPerSecond?: number
-  readonly connections?: number
-  readonly ledPartitions?: number
-  readonly partitions?: number
-  readonly disks?: readonly Omit<Disk, 'nodeId'>[]
-}
-
 export function Nodes() {
-  const live = useLive<{ readonly nodes: readonly Node[] }>('nodes')
+  const live = useLive<ClusterNodes>('nodes')
   const nodes = live.data?.nodes ?? []
   const versions = new Set(nodes.flatMap(({ version }) => version ?? []))
   return (
@@ -66,7 +49,7 @@ function NodeRow({
   node,
   hasOneVersion,
 }: {
-  readonly node: Node
+  readonly node: ClusterNode
   readonly hasOneVersion: boolean
 }) {
   const {
@@ -114,7 +97,7 @@ function NodeRow({
         {disks.map(disk => (
           <div key={disk.path} class={disk.isOnline ? '' : 'bad'}>
             {disk.isOnline ? '' : '▲ out of use: '}
-            {diskText({ nodeId, ...disk })} <span class="muted">{disk.path}</span>
+            {diskText(disk)} <span class="muted">{disk.path}</span>
           </div>
         ))}
       </td>

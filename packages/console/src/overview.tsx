@@ -1,5 +1,6 @@
 // The start page: is anything wrong, and why. Sentences, worst first; then a few numbers.
 
+import type { Disk, Overview } from '@weir/console-api/types'
 import { useEffect, useState } from 'preact/hooks'
 import { Chart } from './chart.tsx'
 import { ago, exactTime, plural, size } from './format.ts'
@@ -7,38 +8,7 @@ import { useLive } from './live.ts'
 import { Link } from './router.tsx'
 import { isUtc, useStore } from './store.ts'
 import { Text } from './text.tsx'
-import type { SilentNode } from './types.ts'
 import { Freshness } from './ui.tsx'
-
-interface Finding {
-  readonly level: 'bad' | 'warn'
-  readonly text: string
-  readonly sinceMs: number | null
-  readonly fix: string
-  readonly to: string
-}
-
-export interface Disk {
-  readonly nodeId: number
-  readonly path: string
-  readonly isOnline: boolean
-  readonly freeBytes: number
-  readonly totalBytes: number
-  readonly growthBytesPerDay: number
-}
-
-interface Overview {
-  readonly findings: readonly Finding[]
-  readonly nodes: number
-  readonly topics: number
-  readonly groups: number
-  readonly connections: number
-  readonly isMeasured: boolean
-  readonly bytesInPerSecond: number
-  readonly bytesOutPerSecond: number
-  readonly disks: readonly Disk[]
-  readonly silent: readonly SilentNode[]
-}
 
 interface Traffic {
   readonly timeMs: readonly number[]

@@ -1,38 +1,16 @@
 // One queue: its numbers, who fills it, the records that come next, and pause and resume.
 
+import type { Queue } from '@weir/console-api/types'
 import { useState } from 'preact/hooks'
 import { call } from './api.ts'
 import { count } from './format.ts'
 import { useLive } from './live.ts'
-import { CountHeads, Counts, type QueueCounts, QueueState } from './queues.tsx'
+import { CountHeads, Counts, QueueState } from './queues.tsx'
 import { RecordList } from './records.tsx'
 import { Link, path } from './router.tsx'
 import { tell } from './store.ts'
 import { Text } from './text.tsx'
-import type { ShownRecord } from './types.ts'
 import { Button, Failure, Freshness } from './ui.tsx'
-
-interface Tenant {
-  readonly tenant: string
-  readonly waiting: number
-  readonly held: number
-  readonly retrying: number
-}
-
-interface QueueTopic extends QueueCounts {
-  readonly next: readonly ShownRecord[]
-  readonly lack: string | null
-}
-
-interface Queue {
-  readonly group: string
-  readonly paused: readonly string[]
-  readonly deadLetterTopic: string | null
-  readonly fairBy: string
-  readonly topics: readonly QueueTopic[]
-  readonly tenants: readonly Tenant[]
-  readonly lacks: { readonly pause: string | null }
-}
 
 const ALL = '*'
 

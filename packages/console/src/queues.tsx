@@ -1,40 +1,21 @@
 // All queues (share groups with their topics): what waits, is held, rests and died, and for how long.
 
+import type { QueueList, QueueRow, QueueSettings } from '@weir/console-api/types'
 import { ago, count, duration, plural } from './format.ts'
 import { useLive } from './live.ts'
 import { Link, path, useTyped } from './router.tsx'
 import { Text } from './text.tsx'
-import type { SilentNode } from './types.ts'
 import { Freshness, Silent } from './ui.tsx'
-
-export interface QueueCounts {
-  readonly group: string
-  readonly topic: string
-  readonly hasMembers: boolean
-  readonly waiting: number
-  readonly held: number
-  readonly retrying: number
-  readonly dead: number | null
-  readonly oldestMs: number
-  readonly silentPartitions: number
-}
-
-interface Queue extends QueueCounts {
-  readonly paused: readonly string[]
-  readonly deadLetterTopic: string | null
-}
 
 const LONG_MS = 5 * 60_000
 
 export function Queues() {
   const typed = useTyped('q')
-  const live = useLive<{
-    readonly queues: readonly Queue[]
-    readonly silent: readonly SilentNode[]
-  }>('queues')
+  const live = useLive<QueueList>('queues')
   const words = typed.text
   const queues = live.data?.queues ?? []
-  const ageOf = ({ oldestMs }: Queue) => (oldestMs < 0 ? 0 : Date.now() - oldestMs)
+  const ageOf = ({ oldestMs }: QueueRow & QueueSettings) =>
+    oldestMs < 0 ? 0 : Date.now() - oldestMs
   const shown = queues
     .filter(({ group, topic }) => `${group} ${topic}`.toLowerCase().includes(words.toLowerCase()))
     .sort((a, b) => ageOf(b) - ageOf(a))
@@ -114,7 +95,7 @@ export function CountHeads() {
 }
 
 export function Counts(props: {
-  readonly queue: QueueCounts
+  readonly queue: QueueRow
   readonly deadLetterTopic: string | null
 }) {
   const { queue, deadLetterTopic } = props
@@ -152,7 +133,7 @@ export function Counts(props: {
 
 /** What keeps the records from being worked on, if anything does. */
 export function QueueState(props: {
-  readonly queue: QueueCounts
+  readonly queue: QueueRow
   readonly paused: readonly string[]
 }) {
   const { queue, paused } = props

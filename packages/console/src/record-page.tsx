@@ -1,11 +1,11 @@
 // One record at an address of its own.
 
+import type { ShownRecord, Topic } from '@weir/console-api/types'
 import { count } from './format.ts'
 import { LifeView } from './life.tsx'
 import { usePolled } from './live.ts'
 import { RecordView } from './record-view.tsx'
 import { Link, path } from './router.tsx'
-import type { ShownRecord, Topic } from './types.ts'
 import { Freshness, Time } from './ui.tsx'
 
 /** Records do not change. */

@@ -1,5 +1,6 @@
 // One record, opened: its value as JSON, text or bytes, its headers, and what can be done with it.
 
+import type { ShownBytes, ShownRecord } from '@weir/console-api/types'
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { call } from './api.ts'
 import { count, size } from './format.ts'
@@ -8,7 +9,6 @@ import { Link, path } from './router.tsx'
 import { schemaPath, TYPES } from './schemas.tsx'
 import { isCut, SendForm } from './send-form.tsx'
 import { bytesOf, hex, Inline, visible } from './text.tsx'
-import type { ShownBytes, ShownRecord } from './types.ts'
 import { Button, copy, Failure } from './ui.tsx'
 
 const VIEWS = ['pretty', 'raw', 'hex'] as const

@@ -1,12 +1,12 @@
 // The records of a topic: the newest ones at once, and one box that finds others.
 
+import type { ShownRecord, Topic } from '@weir/console-api/types'
 import { useEffect, useState } from 'preact/hooks'
 import { ago, count, exactTime, plural, size } from './format.ts'
 import { RecordView } from './record-view.tsx'
 import { setQuery, usePlace } from './router.tsx'
 import { isUtc, useStore } from './store.ts'
 import { Inline } from './text.tsx'
-import type { ShownRecord, Topic } from './types.ts'
 import { Failure } from './ui.tsx'
 import { type Search, useSearch } from './use-search.ts'
 

@@ -1,5 +1,6 @@
 // The subjects of the schema registry. One of them shows its schema as text, and what it changed.
 
+import type { SchemaText, SubjectList, SubjectVersions } from '@weir/console-api/types'
 import { count, plural } from './format.ts'
 import { linesOf } from './json-view.tsx'
 import { differenceOf } from './line-difference.ts'
@@ -7,35 +8,6 @@ import { usePolled } from './live.ts'
 import { Link, setQuery, usePlace, useTyped } from './router.tsx'
 import { Text, visible } from './text.tsx'
 import { Freshness } from './ui.tsx'
-
-interface Subject {
-  readonly subject: string
-  readonly type: string
-  readonly version: number
-  readonly id: number
-  readonly versions: number
-  readonly compatibility: string
-}
-
-interface SchemaText {
-  readonly version: number
-  readonly id: number
-  readonly type: string
-  readonly text: string
-  readonly references: readonly {
-    readonly name: string
-    readonly subject: string
-    readonly version: number
-  }[]
-}
-
-interface Versions {
-  readonly subject: string
-  readonly compatibility: string
-  readonly versions: readonly { readonly version: number; readonly id: number }[]
-  readonly shown: SchemaText
-  readonly before: SchemaText | null
-}
 
 export const TYPES: Readonly<Record<string, string>> = {
   AVRO: 'Avro',
@@ -91,7 +63,7 @@ function isOf(topic: string, subject: string): boolean {
 
 export function SubjectTable(props: { readonly words?: string; readonly topic?: string }) {
   const { words = '', topic } = props
-  const live = usePolled<{ readonly subjects: readonly Subject[] }>('schemas', EVERY_MS)
+  const live = usePolled<SubjectList>('schemas', EVERY_MS)
   const all = live.data?.subjects ?? []
   const shown = all.filter(({ subject }) =>
     topic === undefined
@@ -157,7 +129,7 @@ const levelOf = (compatibility: string) => compatibility.toLowerCase().replace('
 function SubjectPage({ subject }: { readonly subject: string }) {
   const { query } = usePlace()
   const version = query.get('version')
-  const live = usePolled<Versions>(
+  const live = usePolled<SubjectVersions>(
     `schemas/${encodeURIComponent(subject)}${version === null ? '' : `?version=${encodeURIComponent(version)}`}`,
     EVERY_MS,
   )

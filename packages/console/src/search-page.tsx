@@ -1,24 +1,18 @@
 // Records of the last hour with a text, in all topics: the way of an order, or of a trace.
 
+import type { FoundRecords } from '@weir/console-api/types'
 import { exactTime, plural } from './format.ts'
 import { usePolled } from './live.ts'
 import { Link, path, usePlace } from './router.tsx'
 import { Inline, Text } from './text.tsx'
-import type { ShownRecord } from './types.ts'
 import { Freshness } from './ui.tsx'
-
-interface Found {
-  readonly records: readonly (ShownRecord & { readonly topic: string })[]
-  readonly searchedTopics: number
-  readonly topics: number
-}
 
 const ONCE_MS = 3_600_000
 
 export function SearchPage() {
   const { query } = usePlace()
   const text = query.get('q') ?? ''
-  const live = usePolled<Found>(`search?q=${encodeURIComponent(text)}`, ONCE_MS)
+  const live = usePolled<FoundRecords>(`search?q=${encodeURIComponent(text)}`, ONCE_MS)
   const { data } = live
   return (
     <main>

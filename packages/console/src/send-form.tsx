@@ -1,16 +1,12 @@
 // Sends a record: a new one, or one that is there already, changed. Bytes that were not touched stay as
 // they were.
 
+import type { SentRecords, ShownBytes, ShownRecord } from '@weir/console-api/types'
 import { useState } from 'preact/hooks'
 import { call } from './api.ts'
 import { go, path } from './router.tsx'
 import { tell } from './store.ts'
-import type { ShownBytes, ShownRecord } from './types.ts'
 import { Dialog, Failure } from './ui.tsx'
-
-interface Sent {
-  readonly sent: readonly { readonly partition: number; readonly offset: string }[]
-}
 
 const shown = (bytes: ShownBytes | null | undefined) => bytes?.text ?? ''
 
@@ -72,9 +68,13 @@ export function SendForm(props: {
     const key = content(typed('key'), record?.key, inInput)
     const value = record === undefined ? typed('value') : content(typed('value'), record.value)
     try {
-      const { sent } = await call<Sent>('POST', `topics/${encodeURIComponent(topic)}/records`, {
-        records: [{ key, value, headers }],
-      })
+      const { sent } = await call<SentRecords>(
+        'POST',
+        `topics/${encodeURIComponent(topic)}/records`,
+        {
+          records: [{ key, value, headers }],
+        },
+      )
       const [first] = sent
       if (first === undefined) return
       tell(`Sent to ${topic}/${first.partition} as ${first.offset}`)

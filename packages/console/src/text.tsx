@@ -1,6 +1,6 @@
 // People's text: always text, in its own direction, with what is invisible made visible.
 
-import type { ShownBytes } from './types.ts'
+import type { ShownBytes } from '@weir/console-api/types'
 
 /** Control characters, and marks that change the direction of what follows. */
 const INVISIBLE = /[\p{Cc}\p{Cf}]/gu

@@ -1,30 +1,35 @@
 // Changes settings of a topic, and says first what that does; deletes a topic, whose name has to be typed.
 
+import type {
+  ClientsInUse,
+  GroupColumns,
+  Topic,
+  TopicChange,
+  TopicSetting,
+} from '@weir/console-api/types'
 import { useEffect, useState } from 'preact/hooks'
 import { call } from './api.ts'
 import { plural, size } from './format.ts'
-import type { GroupColumns } from './groups.tsx'
 import { useLive } from './live.ts'
 import { go, setQuery, usePlace } from './router.tsx'
 import { tell } from './store.ts'
 import { KEEP } from './topic-form.tsx'
-import type { Topic, TopicSetting } from './types.ts'
 import { Button, Dialog, Failure } from './ui.tsx'
 
-interface Effect {
-  readonly deletedBytes: number
-  readonly deletedRecords: number
-  readonly effects: readonly string[]
-}
-
-function warningsOf({ deletedBytes, deletedRecords, effects }: Effect): string[] {
+function warningsOf({ deletedBytes, deletedRecords, effects }: TopicChange): string[] {
   const sentences = effects.map(text => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`)
   if (deletedBytes === 0) return sentences
   const deleted = `${plural(deletedRecords, 'record')} (${size(deletedBytes)})`
   return [`The next retention check deletes ${deleted} permanently.`, ...sentences]
 }
 
-function Warnings({ effect, prefix = '' }: { readonly effect: Effect; readonly prefix?: string }) {
+function Warnings({
+  effect,
+  prefix = '',
+}: {
+  readonly effect: TopicChange
+  readonly prefix?: string
+}) {
   const warnings = warningsOf(effect)
   if (warnings.length === 0) return null
   return (
@@ -111,13 +116,13 @@ function SettingForm(props: {
 }) {
   const { topic, setting, onChanged, onClose } = props
   const [value, setValue] = useState(setting.value ?? '')
-  const [effect, setEffect] = useState<Effect | null>(null)
+  const [effect, setEffect] = useState<TopicChange | null>(null)
   const [error, setError] = useState<Error | null>(null)
   const change = (next: string | null, dryRun: boolean) =>
-    call<Effect>('PATCH', `topics/${encodeURIComponent(topic)}${dryRun ? '?dryRun=1' : ''}`, {
+    call<TopicChange>('PATCH', `topics/${encodeURIComponent(topic)}${dryRun ? '?dryRun=1' : ''}`, {
       settings: { [setting.name]: next },
     })
-  const [defaultEffect, setDefaultEffect] = useState<Effect | null>(null)
+  const [defaultEffect, setDefaultEffect] = useState<TopicChange | null>(null)
   /** The first click only shows the warnings, if there are any. */
   const backToDefault = async () => {
     const preview = defaultEffect === null ? await change(null, true) : null
@@ -202,21 +207,9 @@ function SettingForm(props: {
   )
 }
 
-interface Users {
-  readonly clients: readonly {
-    readonly clientId: string
-    readonly host: string
-    readonly topics: readonly {
-      readonly topic: string
-      readonly receivedBytes: number
-      readonly sentBytes: number
-    }[]
-  }[]
-}
-
 /** Who would miss it: clients that are connected, and groups that may come back. */
 function useUsers(topic: string): readonly string[] {
-  const { data } = useLive<Users>(`clients?topic=${encodeURIComponent(topic)}`)
+  const { data } = useLive<ClientsInUse>(`clients?topic=${encodeURIComponent(topic)}`)
   const groups = useLive<GroupColumns>('groups').data
   const clients = (use: 'receivedBytes' | 'sentBytes') =>
     (data?.clients ?? [])

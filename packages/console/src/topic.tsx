@@ -1,10 +1,11 @@
 // One topic: records first, then its partitions and settings.
 
+import type { GroupColumns, QueueNames, Topic } from '@weir/console-api/types'
 import { useState } from 'preact/hooks'
 import { me } from './api.ts'
 import { ClientList } from './clients.tsx'
-import { count, duration, plural, rate, size } from './format.ts'
-import { type GroupColumns, GroupTable } from './groups.tsx'
+import { count, duration, HEALTH, plural, rate, size } from './format.ts'
+import { GroupTable } from './groups.tsx'
 import { useLive, usePolled } from './live.ts'
 import { Records } from './records.tsx'
 import { Link, path, usePlace } from './router.tsx'
@@ -12,7 +13,6 @@ import { SubjectTable } from './schemas.tsx'
 import { SendForm } from './send-form.tsx'
 import { Text } from './text.tsx'
 import { DeleteForm, Settings } from './topic-settings.tsx'
-import { HEALTH, type QueueNames, type Topic } from './types.ts'
 import { Button, Freshness, Silent, Tabs, Time } from './ui.tsx'
 
 const TABS: readonly (readonly [tab: string, title: string, feature: string])[] = [

@@ -1,15 +1,15 @@
 // All topics: filtered and sorted in the browser, and only the visible rows are in the page.
 
+import type { GroupColumns, QueueNames, TopicColumns } from '@weir/console-api/types'
 import { useMemo, useState } from 'preact/hooks'
 import { me } from './api.ts'
-import { ago, count, rate, size } from './format.ts'
-import { Behind, type GroupColumns } from './groups.tsx'
+import { ago, count, HEALTH, rate, size } from './format.ts'
+import { Behind } from './groups.tsx'
 import { useLive, usePolled } from './live.ts'
 import { go, Link, path, setQuery, usePlace, useTyped } from './router.tsx'
 import { favourites, useStore } from './store.ts'
 import { Text } from './text.tsx'
 import { TopicForm } from './topic-form.tsx'
-import { HEALTH, type QueueNames, type TopicColumns } from './types.ts'
 import { Button, Freshness, Silent } from './ui.tsx'
 import { useWindow } from './window.ts'
 

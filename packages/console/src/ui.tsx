@@ -1,12 +1,12 @@
 // Small parts that all pages use.
 
+import type { SilentNode } from '@weir/console-api/types'
 import type { ButtonHTMLAttributes, ComponentChildren } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
 import type { CallError } from './api.ts'
 import { ago, exactTime } from './format.ts'
 import type { Live } from './live.ts'
 import { isUtc, tell, useStore } from './store.ts'
-import type { SilentNode } from './types.ts'
 
 type ButtonProps = ButtonHTMLAttributes & {
   /** Why the user may not: the button stays there, and says so. */

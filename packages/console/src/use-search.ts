@@ -1,38 +1,19 @@
 // A search in a topic: its records as they arrive, how far it is, and what follows it. It ends with its page.
 
+import type {
+  SearchEnd,
+  SearchLine,
+  SearchPlace,
+  SearchProgress,
+  ShownRecord,
+} from '@weir/console-api/types'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { type CallError, readLines } from './api.ts'
-import type { ShownRecord } from './types.ts'
-
-export interface Progress {
-  readonly searchedBytes: number
-  readonly leftBytes: number
-  readonly backToMs: number
-}
-
-interface SearchPlace {
-  /** What was passed ends here. */
-  readonly cursor: string
-  /** Newer records begin here. */
-  readonly heads: string
-}
-
-interface End extends Progress, SearchPlace {
-  readonly isComplete: boolean
-  readonly skipped: readonly { readonly partition: number; readonly reason: string }[]
-}
-
-interface Line {
-  readonly hits?: readonly ShownRecord[]
-  readonly progress?: Progress
-  readonly place?: SearchPlace
-  readonly end?: End
-}
 
 export interface Search {
   readonly records: readonly ShownRecord[]
-  readonly progress: Progress | null
-  readonly end: End | null
+  readonly progress: SearchProgress | null
+  readonly end: SearchEnd | null
   readonly error: CallError | null
   readonly isRunning: boolean
   stop(): void
@@ -45,14 +26,14 @@ const MAX_SHOWN = 2_000
 
 interface State {
   readonly records: readonly ShownRecord[]
-  readonly progress: Progress | null
-  readonly end: End | null
+  readonly progress: SearchProgress | null
+  readonly end: SearchEnd | null
   readonly error: CallError | null
   readonly isRunning: boolean
 }
 
 const START: SearchPlace = { cursor: '', heads: '' }
-const NOTHING: Progress = { searchedBytes: 0, leftBytes: 0, backToMs: -1 }
+const NOTHING: SearchProgress = { searchedBytes: 0, leftBytes: 0, backToMs: -1 }
 const FIRST: State = { records: [], progress: null, end: null, error: null, isRunning: true }
 
 export function useSearch(topic: string, query: string, isFollowing: boolean): Search {
@@ -73,7 +54,7 @@ export function useSearch(topic: string, query: string, isFollowing: boolean): S
       if (!aborter.signal.aborted) setState(old => ({ ...old, ...change(old) }))
     }
     const onLine = (line: unknown) => {
-      const { hits, progress, end, place: passed } = line as Line
+      const { hits, progress, end, place: passed } = line as SearchLine
       if (passed !== undefined && !aborter.signal.aborted) place.current = passed
       if (hits !== undefined) update(old => ({ records: [...old.records, ...hits] }))
       if (progress !== undefined) update(() => ({ progress }))
@@ -102,7 +83,7 @@ export function useSearch(topic: string, query: string, isFollowing: boolean): S
       let newest: readonly ShownRecord[] = []
       let next = heads
       const onLine = (line: unknown) => {
-        const { hits = [], end } = line as Line
+        const { hits = [], end } = line as SearchLine
         newest = [...newest, ...hits]
         if (end !== undefined) next = end.heads
       }

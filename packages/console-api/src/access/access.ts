@@ -27,16 +27,18 @@ import {
 import { hasLogin, securityProtocolOf } from '@weir/settings'
 import { type ApiCall, json, throwKafkaError } from '../call/api-call.ts'
 import { invalid } from '../call/input.ts'
+import type { Access, AccessDecision, Quota } from '../types.ts'
 
 const LOOPBACK = '127.0.0.1'
 
 export async function listAccess(call: ApiCall): Promise<HttpResponse> {
   const { authorizer, settings } = call.services
-  const [describe, configs] = (['DESCRIBE', 'DESCRIBE_CONFIGS'] as const).map(operation =>
-    call.sees(operation, 'CLUSTER', CLUSTER_NAME) ? null : `needs ${operation} on the cluster`,
-  )
+  const lackOf = (operation: AclOperation) =>
+    call.sees(operation, 'CLUSTER', CLUSTER_NAME) ? null : `needs ${operation} on the cluster`
+  const describe = lackOf('DESCRIBE')
+  const configs = lackOf('DESCRIBE_CONFIGS')
   const isOn = authorizer.parts !== null
-  return json({
+  return json<Access>({
     hasAuthorizer: isOn,
     user: call.viewer.principal,
     superUsers: configs === null ? listed(settings.get('super.users')) : [],
@@ -94,20 +96,19 @@ async function aclsOf(call: ApiCall) {
     acls.map(({ principal, host, operation, permissionType }) => ({
       principal,
       host,
-      operation: nameOfCode(OPERATIONS, operation),
+      operation: nameOfCode(OPERATIONS, operation) ?? 'UNKNOWN',
       isAllowed: permissionType === PERMISSIONS.ALLOW,
-      type: nameOfCode(RESOURCE_TYPES, resourceType),
+      type: nameOfCode(RESOURCE_TYPES, resourceType) ?? 'UNKNOWN',
       name: resourceName,
       isPrefix: patternType === PATTERN_TYPES.PREFIXED,
     })),
   )
 }
 
-async function quotasOf(call: ApiCall) {
+async function quotasOf(call: ApiCall): Promise<Quota[]> {
   const response = await call.run(describeClientQuotasApi, { components: [], strict: false })
   throwKafkaError(response.errorCode, response.errorMessage)
   return (response.entries ?? []).map(({ entity, values }) => ({
-    /** A name that is null stands for all that have no quota of their own. */
     entity: entity.map(({ entityType, entityName }) => [entityType, entityName]),
     values: values.map(({ key, value }) => [key, value]),
   }))
@@ -130,7 +131,7 @@ export async function explainAccess(call: ApiCall): Promise<HttpResponse> {
     const subject = new Subject(principal, call.user.host)
     const own = { operation, resourceType: type, resourceName: name }
     const isAllowed = parts === null || decisionOf(parts, subject, own).isAllowed
-    return json({ ...question, host: call.user.host, isAllowed, reason })
+    return json<AccessDecision>({ ...question, host: call.user.host, isAllowed, reason })
   }
   call.need('DESCRIBE', 'CLUSTER', CLUSTER_NAME)
   const { errorCode, isAllowed, reason } = await call.run(explainAccessApi, {
@@ -141,7 +142,7 @@ export async function explainAccess(call: ApiCall): Promise<HttpResponse> {
     resourceName: name,
   })
   throwKafkaError(errorCode)
-  return json({ ...question, isAllowed, reason })
+  return json<AccessDecision>({ ...question, isAllowed, reason })
 }
 
 function operationOf(type: ResourceType, text: string): AclOperation {

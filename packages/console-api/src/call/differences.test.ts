@@ -1,7 +1,8 @@
 import { assertProperty } from '@weir/core/testing'
 import fc from 'fast-check'
 import t from 'tap'
-import { type Difference, differenceBetween } from './differences.ts'
+import type { Difference } from '../types.ts'
+import { differenceBetween } from './differences.ts'
 
 /** What the pages do with a difference. */
 const isWhole = (difference: Difference): difference is readonly [] | readonly [unknown] =>

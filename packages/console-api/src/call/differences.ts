@@ -3,7 +3,7 @@
 //
 //   {"records":[7,8,9],"silent":[]}  ->  {"records":[7,8,10],"silent":[]}      {"records":{"2":[10]}}
 
-export type Difference = readonly [unknown] | readonly [] | { readonly [key: string]: Difference }
+import type { Difference } from '../types.ts'
 
 /** The share of changed elements above which a list is sent as a whole, since that is shorter. */
 const MAX_SHARE = 0.3

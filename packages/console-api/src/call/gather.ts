@@ -2,16 +2,12 @@
 // left out.
 
 import { errorMessage } from '@weir/core'
+import type { SilentNode } from '../types.ts'
 import type { ApiCall } from './api-call.ts'
 import { ApiError } from './api-error.ts'
 
 const GATHER_MS = 2_000
 const CHANGE_MS = 30_000
-
-export interface SilentNode {
-  readonly nodeId: number
-  readonly reason: string
-}
 
 export interface Gathered<T> {
   /** By node, this one first. */

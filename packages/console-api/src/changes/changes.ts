@@ -11,6 +11,7 @@ import { wholeNumber } from '../call/input.ts'
 import { findRecordIn } from '../records/record.ts'
 import { searchRecords } from '../records/record-search.ts'
 import { sendTo } from '../records/send-records.ts'
+import type { ChangeFacts, ChangeList, ChangeRow } from '../types.ts'
 
 const KEPT_MS = 7 * 24 * 3_600_000
 const TIMEOUT_MS = 10_000
@@ -29,13 +30,7 @@ export interface WaitingReset {
   readonly isWaiting: boolean
 }
 
-interface Change {
-  readonly timeMs: number
-  readonly user: string
-  readonly host: string
-  readonly what: string
-  /** Null: done. */
-  readonly refusal: string | null
+interface Change extends ChangeFacts {
   readonly undo: Undo | null
   /** The id of the change that this one has undone. */
   readonly undoes?: string | undefined
@@ -171,13 +166,13 @@ async function createJournal(node: ApiCall): Promise<void> {
 /** GET changes, newest first. Users who may not describe the cluster see only their own. */
 export async function listChanges(call: ApiCall): Promise<HttpResponse> {
   const seesAll = call.sees('DESCRIBE', 'CLUSTER', CLUSTER_NAME)
-  const changes: object[] = []
+  const changes: ChangeRow[] = []
   for await (const { undo, undoes: _, redriven, ...change } of changesIn(call, '')) {
     const isOwn = change.user === call.user.principal.name
     if (redriven === undefined && (seesAll || isOwn))
       changes.push({ ...change, canUndo: undo !== null && !change.isUndone })
   }
-  return json({ changes })
+  return json<ChangeList>({ changes })
 }
 
 /** POST changes/ID/undo: runs with the rights of the user who asks for it. */
@@ -186,7 +181,11 @@ export async function undoChange(
   run: (call: ApiCall) => Promise<HttpResponse>,
 ): Promise<HttpResponse> {
   const offset = wholeNumber(call.param('id'), 'id')
-  const record = await findRecordIn(asNode(call), CHANGES_TOPIC, 0, offset, MAX_CHANGE_BYTES)
+  const record = await findRecordIn(
+    asNode(call),
+    { topic: CHANGES_TOPIC, partition: 0, offset },
+    MAX_CHANGE_BYTES,
+  )
   const { undo = null } = JSON.parse(record?.value?.text ?? '{}') as Partial<Change>
   if (undo === null) throw new ApiError(409, 'FINAL', 'this change cannot be undone')
   await checkNewest(call, offset, undo)

@@ -1,7 +1,7 @@
 // Reads the headers of dead-letter records and redrive notes from records as the console shows them.
 
 import { type DeadLetterOrigin, deadLetterOrigin, redriveNoteOf } from '@weir/client'
-import type { ShownRecord } from '../records/record-json.ts'
+import type { ShownRecord } from '../types.ts'
 
 type WithHeaders = Pick<ShownRecord, 'headers'>
 

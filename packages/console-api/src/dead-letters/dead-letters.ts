@@ -7,8 +7,8 @@ import { type ApiCall, json } from '../call/api-call.ts'
 import { gather } from '../call/gather.ts'
 import { topicOf } from '../call/input.ts'
 import { redrivenOf } from '../changes/changes.ts'
-import type { ShownRecord } from '../records/record-json.ts'
 import { searchRecords } from '../records/record-search.ts'
+import type { LetterSummary, LetterTopic, LetterTopics, ShownRecord } from '../types.ts'
 import { letterOf, redrivenIn, shortReason } from './dead-letter-headers.ts'
 import type { Redrives } from './redrives.ts'
 
@@ -21,12 +21,6 @@ const LOOK_MS = 800
 const MAX_LETTERS = 10_000
 /** Notes of what was sent back name 100 letters. */
 const READ_BYTES = 2_500
-
-interface LetterTopic {
-  readonly topic: string
-  readonly records: number
-  readonly newestMs: number
-}
 
 /** By partition: its end when it was last read, and the time of its newest record if that is a dead-letter record. */
 export type NewestLetters = Map<
@@ -46,7 +40,10 @@ export async function listDeadLetters(call: ApiCall, seen: NewestLetters): Promi
       newestMs: Math.max(each.newestMs, known?.newestMs ?? 0),
     })
   }
-  return json({ topics: [...topics.values()].sort((a, b) => b.newestMs - a.newestMs), silent })
+  return json<LetterTopics>({
+    topics: [...topics.values()].sort((a, b) => b.newestMs - a.newestMs),
+    silent,
+  })
 }
 
 export async function letterTopicsHere(call: ApiCall, seen: NewestLetters): Promise<LetterTopic[]> {
@@ -156,7 +153,7 @@ export async function describeDeadLetters(
     known.to.add(letterOf(letter)?.topic ?? '')
     reasons.set(reason, known)
   }
-  return json({
+  return json<LetterSummary>({
     topic: name,
     letters: letters.length,
     isAll: letters.length < MAX_LETTERS,

@@ -19,18 +19,8 @@ import { ApiError } from '../call/api-error.ts'
 import { bodyOf, invalid, list, text, wholeNumber } from '../call/input.ts'
 import { redrivenOf } from '../changes/changes.ts'
 import { masksFor } from '../records/search-slice.ts'
+import type { RedriveEffect, RedriveProgress } from '../types.ts'
 import { shortReason } from './dead-letter-headers.ts'
-
-export interface RedriveProgress {
-  readonly id: string
-  readonly topic: string
-  readonly total: number
-  sent: number
-  /** Null while it runs. */
-  endedMs: number | null
-  failure: string | null
-  isCancelled: boolean
-}
 
 /** @limit Console | Rate of a redrive, per second | records | The request is refused with status 400. */
 export const MAX_RATE = 10_000
@@ -88,7 +78,7 @@ export async function startRedrive(call: ApiCall, redrives: Redrives): Promise<H
   for (const target of targets) call.need('WRITE', 'TOPIC', target)
   // The notes of the redrive are written there.
   if (chosen.length > 0) call.need('WRITE', 'TOPIC', topic)
-  const effect = { total: chosen.length, topics: targets, sentBefore, tooOften }
+  const effect: RedriveEffect = { total: chosen.length, topics: targets, sentBefore, tooOften }
   if (call.isDryRun) return json(effect)
   call.note(`began to send ${chosen.length} dead letters of ${topic} back to ${targets.join(', ')}`)
   const { services } = call

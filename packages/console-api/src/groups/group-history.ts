@@ -9,6 +9,7 @@ import { type ApiCall, json } from '../call/api-call.ts'
 import { ApiError } from '../call/api-error.ts'
 import { onCoordinator } from '../call/on-coordinator.ts'
 import { searchWindow } from '../records/search-job.ts'
+import type { GroupHistory } from '../types.ts'
 import { type GroupLag, groupLags } from './group-lag.ts'
 import { positionsOf } from './positions.ts'
 
@@ -36,7 +37,7 @@ export async function groupHistory(call: ApiCall): Promise<HttpResponse> {
     }
     timeMs.push(call.nowMs)
     behindMs.push(Math.max(0, ...group.partitions.map(each => each.behindMs)))
-    return json({ timeMs, behindMs })
+    return json<GroupHistory>({ timeMs, behindMs })
   })
 }
 

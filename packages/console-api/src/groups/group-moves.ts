@@ -21,8 +21,9 @@ import {
 import { onCoordinator } from '../call/on-coordinator.ts'
 import { noteChange, unendedResetOf, type WaitingReset } from '../changes/changes.ts'
 import { findRecordIn } from '../records/record.ts'
-import { isoTime, type ShownRecord } from '../records/record-json.ts'
+import { isoTime } from '../records/record-json.ts'
 import { bytesToRead, withSchemas } from '../records/with-schemas.ts'
+import type { MoveEffect, ShownRecord } from '../types.ts'
 import { type GroupLag, groupLags, type PartitionLag } from './group-lag.ts'
 import { positionsOf } from './positions.ts'
 
@@ -72,12 +73,12 @@ export async function moveGroup(call: ApiCall, waits: WaitingMoves): Promise<Htt
       const text = `asked to reset the ${what}; the reset waits until ${isoTime(untilMs)} for the members to leave, and a restart of node ${call.services.nodeId} cancels it`
       await noteWait(call, waits, { group: name, isWaiting: true }, text)
       waitForEnd(call.detached(), waits, name, { what, untilMs, moves, isCancelled: false })
-      return json({ ...effect, isWaiting: true, untilMs }, 202)
+      return json<MoveEffect>({ ...effect, isWaiting: true, untilMs }, 202)
     }
     call.note(whatIs(name, effect), undoOf(call, name, moves))
     if (group.members.length === 0) {
       await commit(call, name, moves)
-      return json({ ...effect, isWaiting: false })
+      return json<MoveEffect>({ ...effect, isWaiting: false })
     }
     const message = `${group.members.length} members are connected, and would overwrite it`
     const fix = 'stop them, or let the move wait for that'
@@ -85,9 +86,7 @@ export async function moveGroup(call: ApiCall, waits: WaitingMoves): Promise<Htt
   })
 }
 
-type Effect = Awaited<ReturnType<typeof effectOf>>
-
-function whatIs(name: string, { againRecords, skippedRecords }: Effect): string {
+function whatIs(name: string, { againRecords, skippedRecords }: MoveEffect): string {
   return `offsets of group ${name}: ${againRecords} records again, ${skippedRecords} skipped`
 }
 
@@ -229,7 +228,11 @@ function offsetsIn(call: ApiCall, group: GroupLag, fields: Fields): Move[] {
   })
 }
 
-async function effectOf(call: ApiCall, group: GroupLag, moves: readonly Move[]) {
+async function effectOf(
+  call: ApiCall,
+  group: GroupLag,
+  moves: readonly Move[],
+): Promise<MoveEffect> {
   let againRecords = 0
   let skippedRecords = 0
   let back = 0
@@ -255,7 +258,6 @@ async function effectOf(call: ApiCall, group: GroupLag, moves: readonly Move[]) 
     backPartitions: back,
     forwardPartitions: moves.length - back,
     members: group.members.length,
-    /** What is read next in one of the partitions that go back. */
     first: first === null ? null : await nextOf(call, first),
   }
 }
@@ -263,7 +265,11 @@ async function effectOf(call: ApiCall, group: GroupLag, moves: readonly Move[]) 
 /** Null if the user may not see it. */
 async function nextOf(call: ApiCall, { topic, partition, to }: Move): Promise<ShownRecord | null> {
   if (to === null || !call.sees('READ', 'TOPIC', topic)) return null
-  const record = await findRecordIn(call, topic, partition, to, bytesToRead(call, SHOWN_BYTES))
+  const record = await findRecordIn(
+    call,
+    { topic, partition, offset: to },
+    bytesToRead(call, SHOWN_BYTES),
+  )
   const [shown] = record === null ? [] : await withSchemas(call, topic, [record], SHOWN_BYTES)
   return shown ?? null
 }

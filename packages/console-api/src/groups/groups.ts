@@ -7,6 +7,7 @@ import { type ApiCall, json } from '../call/api-call.ts'
 import { ApiError } from '../call/api-error.ts'
 import { gather } from '../call/gather.ts'
 import { onCoordinator } from '../call/on-coordinator.ts'
+import type { Group, GroupColumns, GroupRow, GroupStatus, Pace } from '../types.ts'
 import { commitsAt } from './group-history.ts'
 import { type GroupLag, groupLags } from './group-lag.ts'
 import { droppedMoveOf, type WaitingMoves } from './group-moves.ts'
@@ -18,23 +19,6 @@ const PACE_MS = 5 * 60_000
 const SMALL_PACE = 0.05
 /** A group that reads now and then is not stalled. */
 const STALLED_MS = 60_000
-
-export interface GroupRow {
-  readonly name: string
-  readonly state: string
-  readonly type: string
-  readonly members: number
-  readonly records: number
-  /** Partitions whose lag is unknown. If there are any, `records` and `behindMs` are lower bounds. */
-  readonly unknownPartitions?: readonly string[]
-  readonly behindMs: number
-  readonly lostRecords: number
-  /** When the next unread record will be deleted. */
-  readonly lossMs: number | null
-  readonly topics: readonly string[]
-  /** By topic. */
-  readonly topicBehindMs: readonly number[]
-}
 
 export function rowOf(group: GroupLag): GroupRow {
   const { name, state, type, members, partitions } = group
@@ -71,7 +55,7 @@ export async function listGroupRows(call: ApiCall): Promise<HttpResponse> {
   if (call.isFromPeer) return json(parts[0])
   const rows = parts.flat().sort((a, b) => (a.name < b.name ? -1 : 1))
   const column = <Key extends keyof GroupRow>(key: Key) => rows.map(row => row[key])
-  return json({
+  return json<GroupColumns>({
     name: column('name'),
     state: column('state'),
     type: column('type'),
@@ -95,7 +79,7 @@ export async function describeGroup(call: ApiCall, waits: WaitingMoves): Promise
       throw new ApiError(404, 'UNKNOWN_GROUP', `there is no group ${name} that you may see`)
     }
     const pace = await paceOf(call, group)
-    return json({
+    return json<Group>({
       ...rowOf(group),
       ...pace,
       status: statusOf(rowOf(group), pace),
@@ -117,14 +101,6 @@ export async function describeGroup(call: ApiCall, waits: WaitingMoves): Promise
       lacks: { move: call.lack('READ', 'GROUP', name) },
     })
   })
-}
-
-export interface Pace {
-  /** Null: unknown, since it committed nothing in the last minutes. */
-  readonly readsPerSecond: number | null
-  readonly getsPerSecond: number
-  /** When it has caught up at this pace; null: never, or it has. */
-  readonly caughtUpMs: number | null
 }
 
 export async function paceOf(call: ApiCall, group: GroupLag): Promise<Pace> {
@@ -155,16 +131,6 @@ export async function paceOf(call: ApiCall, group: GroupLag): Promise<Pace> {
     caughtUpMs: isGaining ? call.nowMs + (records / gain) * 1_000 : null,
   }
 }
-
-export type GroupStatus =
-  | 'caught up'
-  | 'nobody reads'
-  | 'catching up'
-  | 'falling behind'
-  | 'keeping its distance'
-  | 'stalled'
-  | 'behind'
-  | 'lag unknown'
 
 export function statusOf(row: GroupRow, pace: Pace): GroupStatus {
   if ((row.unknownPartitions?.length ?? 0) > 0) return 'lag unknown'

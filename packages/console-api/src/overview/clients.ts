@@ -1,30 +1,11 @@
 // GET clients: who is connected, what each writes and reads, and the errors that each got. With ?topic=T only
 // who uses the topic.
 
-import type { ClientError } from '@weir/broker/inspect'
 import type { HttpResponse } from '@weir/core'
 import { CLUSTER_NAME } from '@weir/security'
 import { type ApiCall, CLIENT_ID, json } from '../call/api-call.ts'
 import { gather } from '../call/gather.ts'
-
-export interface ClientRow {
-  readonly clientId: string
-  readonly user: string
-  readonly host: string
-  readonly software: string
-  readonly connections: number
-  /** When the oldest connection was opened; null: the client is not connected now. */
-  readonly sinceMs: number | null
-  /** Since it has connected. */
-  readonly topics: readonly TopicUse[]
-  readonly errors: readonly ClientError[]
-}
-
-interface TopicUse {
-  readonly topic: string
-  readonly receivedBytes: number
-  readonly sentBytes: number
-}
+import type { Client, ClientsInUse, TopicUse } from '../types.ts'
 
 const MAX_CLIENTS = 2_000
 /** Brokers are connected to each other all the time. */
@@ -39,21 +20,21 @@ export async function listClients(call: ApiCall): Promise<HttpResponse> {
   const all = mergeClients(parts.flat())
   const clients = topic === undefined ? all : all.flatMap(client => usersOf(client, topic))
   const sorted = clients.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))
-  return json({ clients: sorted.slice(0, MAX_CLIENTS), silent, nowMs: call.nowMs })
+  return json<ClientsInUse>({ clients: sorted.slice(0, MAX_CLIENTS), silent, nowMs: call.nowMs })
 }
 
 /** The client with nothing but what is about the topic: the asker may not know of others. None if it does not use it. */
-function usersOf(client: ClientRow, topic: string): readonly ClientRow[] {
+function usersOf(client: Client, topic: string): readonly Client[] {
   const isOfTopic = (each: { readonly topic: string | null }) => each.topic === topic
   const topics = client.topics.filter(isOfTopic)
   const errors = client.errors.filter(isOfTopic)
   return topics.length + errors.length === 0 ? [] : [{ ...client, topics, errors }]
 }
 
-export function clientsHere({ services }: ApiCall): ClientRow[] {
+export function clientsHere({ services }: ApiCall): Client[] {
   const { clock } = services.env
   const wallAheadMs = clock.nowMs() - clock.monotonicMs()
-  const rows: ClientRow[] = []
+  const rows: Client[] = []
   for (const server of services.servers.all) {
     if (server.listener.kind !== 'broker') continue
     for (const connection of server.connections) {
@@ -80,11 +61,11 @@ export function clientsHere({ services }: ApiCall): ClientRow[] {
   return mergeClients(rows)
 }
 
-const keyOf = ({ clientId, user, host }: ClientRow) => JSON.stringify([clientId, user, host])
+const keyOf = ({ clientId, user, host }: Client) => JSON.stringify([clientId, user, host])
 
 /** One row for a client, however many connections and nodes it uses. */
-function mergeClients(rows: readonly ClientRow[]): ClientRow[] {
-  const clients = new Map<string, ClientRow>()
+function mergeClients(rows: readonly Client[]): Client[] {
+  const clients = new Map<string, Client>()
   for (const row of rows) {
     const known = clients.get(keyOf(row))
     clients.set(keyOf(row), known === undefined ? row : merged(known, row))
@@ -92,7 +73,7 @@ function mergeClients(rows: readonly ClientRow[]): ClientRow[] {
   return [...clients.values()]
 }
 
-function merged(a: ClientRow, b: ClientRow): ClientRow {
+function merged(a: Client, b: Client): Client {
   const topics = new Map<string, TopicUse>()
   for (const use of [...a.topics, ...b.topics]) {
     const known = topics.get(use.topic)

@@ -2,21 +2,9 @@
 // solve themselves within seconds are left out.
 
 import type { Services } from '@weir/broker/inspect'
-import type { SilentNode } from '../call/gather.ts'
 import { nodeNames, type Sick } from '../topics/partition-health.ts'
-import type { ClientRow } from './clients.ts'
-import type { Disk, NodePart } from './node-part.ts'
-
-export interface Finding {
-  readonly level: 'bad' | 'warn'
-  readonly text: string
-  readonly sinceMs: number | null
-  readonly fix: string
-  /** The page that shows more. */
-  readonly to: string
-  /** The nodes that are missing. */
-  readonly nodes?: readonly number[]
-}
+import type { Client, Disk, Finding, SilentNode } from '../types.ts'
+import type { NodePart } from './node-part.ts'
 
 /** A node that restarts is back sooner. */
 const AWAY_MS = 20_000
@@ -155,7 +143,7 @@ const RECENT_MS = 10 * 60_000
 const MAX_CLIENTS = 5
 
 /** Clients that fail again and again. One mistake is no finding. */
-export function clientFindings(clients: readonly ClientRow[], nowMs: number): Finding[] {
+export function clientFindings(clients: readonly Client[], nowMs: number): Finding[] {
   return clients
     .flatMap(({ clientId, host, errors }) =>
       errors.map(error => ({ name: clientId === '' ? host : clientId, clientId, ...error })),

@@ -6,6 +6,7 @@ import { type ApiCall, json } from '../call/api-call.ts'
 import type { AccessCheck } from '../login/access-check.ts'
 import type { TopicFactsCache } from '../topics/topic-facts.ts'
 import { visibleTopics } from '../topics/topics.ts'
+import type { Me } from '../types.ts'
 
 /** The pages that this node serves: others are not in the menu. */
 const FEATURES: readonly string[] = [
@@ -30,7 +31,7 @@ export async function me(
   const { services, user } = call
   const { metadata, settings, nodeId, clusterId } = services
   const endpoint = metadata.brokers.get(nodeId)?.endpoints[0]
-  return json({
+  return json<Me>({
     user: user.principal.name,
     mayChange: call.whyReadOnly === null,
     whyReadOnly: call.whyReadOnly,

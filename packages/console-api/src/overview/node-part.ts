@@ -2,26 +2,12 @@
 
 import type { Services } from '@weir/broker/inspect'
 import type { ApiCall } from '../call/api-call.ts'
-import type { Rates, Traffic } from '../topics/rates.ts'
+import type { Rates } from '../topics/rates.ts'
+import type { Disk, NodeFigures, Traffic } from '../types.ts'
 import type { Counts, HotPartition, Survey } from './survey.ts'
 
-export interface Disk {
-  readonly path: string
-  readonly isOnline: boolean
-  readonly failure: string | null
-  readonly freeBytes: number
-  readonly totalBytes: number
-  /** The bytes received in the last day, less those that retention will delete in the next. */
-  readonly growthBytesPerDay: number
-}
-
-export interface NodePart extends Traffic, Counts {
+export interface NodePart extends NodeFigures, Counts {
   readonly nodeId: number
-  readonly version: string
-  /** False for the first look, which has nothing to compare with. */
-  readonly isMeasured: boolean
-  readonly connections: number
-  readonly disks: readonly Disk[]
   readonly loads: readonly HotPartition[]
 }
 

@@ -5,14 +5,14 @@ import { CLUSTER_NAME } from '@weir/security'
 import { type ApiCall, json } from '../call/api-call.ts'
 import { gather } from '../call/gather.ts'
 import { type GroupLag, groupLags } from '../groups/group-lag.ts'
-import { type GroupRow, type Pace, paceOf, rowOf, statusOf } from '../groups/groups.ts'
+import { paceOf, rowOf, statusOf } from '../groups/groups.ts'
 import type { TopicFactsCache } from '../topics/topic-facts.ts'
 import { visibleTopics } from '../topics/topics.ts'
-import { type ClientRow, clientsHere } from './clients.ts'
+import type { Client, ClusterNodes, Finding, GroupRow, Overview, Pace } from '../types.ts'
+import { clientsHere } from './clients.ts'
 import {
   clientFindings,
   diskFindings,
-  type Finding,
   lastSeen,
   loadFindings,
   nodeFindings,
@@ -40,7 +40,7 @@ interface Part extends NodePart {
   readonly groups: number
   readonly slow: readonly SlowGroup[]
   /** Those with errors. */
-  readonly clients: readonly ClientRow[]
+  readonly clients: readonly Client[]
 }
 
 export interface OverviewState extends NodeSources {
@@ -88,7 +88,7 @@ export async function overview(call: ApiCall, state: OverviewState): Promise<Htt
   ]
   const sum = (value: (part: Part) => number) =>
     parts.reduce((total, part) => total + value(part), 0)
-  return json({
+  return json<Overview>({
     findings: findings.toSorted((a, b) => Number(a.level === 'warn') - Number(b.level === 'warn')),
     nodes: services.metadata.brokers.size,
     topics: visibleTopics(call, state.topicFacts).name.length,
@@ -238,5 +238,5 @@ export async function listNodes(call: ApiCall, state: NodeSources): Promise<Http
         ...part,
       }
     })
-  return json({ nodes })
+  return json<ClusterNodes>({ nodes })
 }

@@ -8,6 +8,7 @@ import { describeQueueApi } from '@weir/protocol'
 import { type ApiCall, json } from '../call/api-call.ts'
 import { askNode } from '../call/gather.ts'
 import { bodyOf, list } from '../call/input.ts'
+import type { TenantDepth } from '../types.ts'
 
 /** More queues are left out. */
 const MAX_QUEUES = 500
@@ -29,13 +30,6 @@ export interface QueueQuestion {
   /** How many of the next records are named, for each partition. */
   readonly nextCount: number
   readonly tenantCount: number
-}
-
-export interface TenantDepth {
-  readonly tenant: string
-  readonly waiting: number
-  readonly held: number
-  readonly retrying: number
 }
 
 export interface QueuePartition {

@@ -12,13 +12,15 @@ import { onCoordinator } from '../call/on-coordinator.ts'
 import { type DeadCounts, deadCounts } from '../dead-letters/dead-counts.ts'
 import { findRecordIn } from '../records/record.ts'
 import { bytesToRead, withSchemas } from '../records/with-schemas.ts'
-import {
-  type QueuePartition,
-  type QueuePlace,
-  queueStates,
-  queuesHere,
-  type TenantDepth,
-} from './queue-states.ts'
+import type {
+  Queue,
+  QueueList,
+  QueueNames,
+  QueueRow,
+  QueueSettings,
+  TenantDepth,
+} from '../types.ts'
+import { type QueuePartition, type QueuePlace, queueStates, queuesHere } from './queue-states.ts'
 
 const PAUSED = 'weir.share.paused'
 const SHOWN_RECORDS = 10
@@ -31,21 +33,6 @@ const DELETE = 1
 const APPEND = 2
 const SUBTRACT = 3
 
-interface QueueRow {
-  readonly group: string
-  readonly topic: string
-  readonly hasMembers: boolean
-  readonly waiting: number
-  readonly held: number
-  readonly retrying: number
-  /** Null: the user may not read the dead letters. */
-  readonly dead: number | null
-  /** When the first record that waits was written; -1: none does. */
-  readonly oldestMs: number
-  /** Partitions whose leader does not answer: their part is missing. */
-  readonly silentPartitions: number
-}
-
 /** With ?names=1 only their names and topics, at once. */
 export async function listQueues(call: ApiCall, counts: DeadCounts): Promise<HttpResponse> {
   const { parts, silent } = await gather(call, () => queuesHere(call))
@@ -54,7 +41,10 @@ export async function listQueues(call: ApiCall, counts: DeadCounts): Promise<Htt
     .flat()
     .sort((a, b) => (`${a.group} ${a.topic}` < `${b.group} ${b.topic}` ? -1 : 1))
   if (call.query.get('names') === '1') {
-    return json({ queues: places.map(({ group, topic }) => ({ group, topic })), silent })
+    return json<QueueNames>({
+      queues: places.map(({ group, topic }) => ({ group, topic })),
+      silent,
+    })
   }
   const states = await queueStates(
     call,
@@ -64,7 +54,7 @@ export async function listQueues(call: ApiCall, counts: DeadCounts): Promise<Htt
     ...(await rowOf(call, counts, place, states[index] ?? [])),
     ...settingsOf(call, place.group),
   }))
-  return json({ queues: await Promise.all(rows), silent })
+  return json<QueueList>({ queues: await Promise.all(rows), silent })
 }
 
 async function rowOf(
@@ -95,11 +85,10 @@ async function rowOf(
   }
 }
 
-function settingsOf({ services }: ApiCall, group: string) {
+function settingsOf({ services }: ApiCall, group: string): QueueSettings {
   const settings = services.metadata.configs(CONFIG_RESOURCE.group, group)
   const paused = (settings.get(PAUSED) ?? '').split(',').filter(each => each !== '')
   return {
-    /** Tenants; `*`: all of them. */
     paused,
     deadLetterTopic: settings.get('errors.deadletterqueue.topic.name') || null,
     fairBy: settings.get('weir.share.fair.by') ?? 'none',
@@ -121,7 +110,7 @@ export async function describeQueue(call: ApiCall, counts: DeadCounts): Promise<
       next: await nextRecords(call, place.topic, states[index] ?? []),
       lack: call.lack('WRITE', 'TOPIC', place.topic),
     }))
-    return json({
+    return json<Queue>({
       group,
       ...settings,
       topics: await Promise.all(topics),
@@ -152,7 +141,7 @@ async function nextRecords(call: ApiCall, topic: string, states: readonly QueueP
   const readBytes = bytesToRead(call, SHOWN_BYTES)
   const found = places
     .slice(0, SHOWN_RECORDS)
-    .map(([partition, offset]) => findRecordIn(call, topic, partition, offset, readBytes))
+    .map(([partition, offset]) => findRecordIn(call, { topic, partition, offset }, readBytes))
   const records = (await Promise.all(found)).filter(record => record !== null)
   return await withSchemas(call, topic, records, SHOWN_BYTES)
 }

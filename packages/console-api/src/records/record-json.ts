@@ -3,30 +3,8 @@
 
 import { dateOfDays, type Env, scaledToHeap } from '@weir/core'
 import { ApiError } from '../call/api-error.ts'
-import type { DecodedData } from '../types.ts'
+import type { ShownBytes, ShownRecord } from '../types.ts'
 import type { FoundBytes, FoundRecord } from './search-job.ts'
-
-export interface ShownBytes {
-  readonly text?: string
-  readonly base64?: string
-  readonly bytes: number
-  /** Only the beginning is here. */
-  readonly isCut?: true
-  /** By the schema that the bytes name. */
-  readonly decoded?: DecodedData
-}
-
-export interface ShownRecord {
-  readonly partition: number
-  readonly offset: string
-  /** Milliseconds since 1970; -1: none. */
-  readonly timeMs: number
-  readonly key: ShownBytes | null
-  readonly value: ShownBytes | null
-  readonly headers: readonly (readonly [name: string, value: ShownBytes | null])[]
-  /** The record has more headers than these. */
-  readonly hasMoreHeaders?: true
-}
 
 export function shownRecord(partition: number, record: FoundRecord): ShownRecord {
   return {

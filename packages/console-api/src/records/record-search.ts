@@ -6,7 +6,8 @@ import { ownTurn } from '@weir/core'
 import type { ApiCall } from '../call/api-call.ts'
 import { ApiError } from '../call/api-error.ts'
 import { askNode } from '../call/gather.ts'
-import { memoryOf, type ShownRecord } from './record-json.ts'
+import type { SearchEnd, SearchPlace, SearchProgress, ShownRecord } from '../types.ts'
+import { memoryOf } from './record-json.ts'
 import {
   copyHere,
   MAX_HIT_BYTES,
@@ -33,28 +34,6 @@ export type SearchPiece =
   | { readonly kind: 'hits'; readonly hits: readonly ShownRecord[]; readonly place: SearchPlace }
   | { readonly kind: 'progress'; readonly progress: SearchProgress; readonly place: SearchPlace }
   | { readonly kind: 'end'; readonly end: SearchEnd }
-
-/** Where the search is behind this piece: whoever stops it there can go on. */
-export interface SearchPlace {
-  /** `before` for what comes next. */
-  readonly cursor: string
-  /** `after` for newer records. */
-  readonly heads: string
-}
-
-export interface SearchProgress {
-  readonly searchedBytes: number
-  readonly leftBytes: number
-  /** Everything newer was searched; -1: unknown. */
-  readonly backToMs: number
-}
-
-export interface SearchEnd extends SearchProgress, SearchPlace {
-  /** False: there is more, and `cursor` leads to it. */
-  readonly isComplete: boolean
-  /** Partitions that could not be searched, with the reason. */
-  readonly skipped: readonly { readonly partition: number; readonly reason: string }[]
-}
 
 /** The first windows are small, so that the first records come at once. */
 const FIRST_WINDOW_BYTES = 128 * 1024

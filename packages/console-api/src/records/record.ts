@@ -1,10 +1,12 @@
 // GET topics/T/P/OFFSET: one record; and …/value: its exact bytes.
 
+import type { TopicPartition } from '@weir/client'
 import { type HttpResponse, scaledToHeap } from '@weir/core'
 import { type ApiCall, json } from '../call/api-call.ts'
 import { ApiError } from '../call/api-error.ts'
 import { invalid, topicOf, wholeNumber } from '../call/input.ts'
-import { checkWhole, maxExportedBytes, type ShownRecord } from './record-json.ts'
+import type { ShownRecord } from '../types.ts'
+import { checkWhole, maxExportedBytes } from './record-json.ts'
 import { searchRecords } from './record-search.ts'
 import { bytesToRead, withSchemas } from './with-schemas.ts'
 
@@ -44,7 +46,7 @@ export async function findRecord(call: ApiCall, maxValueBytes: number): Promise<
   const partition = wholeNumber(call.param('partition'), 'partition')
   const offset = wholeNumber(call.param('offset'), 'offset')
   if (partitions[partition] === undefined) throw invalid(`${name} has no partition ${partition}`)
-  const record = await findRecordIn(call, name, partition, offset, maxValueBytes)
+  const record = await findRecordIn(call, { topic: name, partition, offset }, maxValueBytes)
   if (record !== null) return record
   const why = 'it was deleted, compacted away, or is the end of a transaction'
   throw new ApiError(404, 'NO_RECORD', `${name}/${partition} has no record ${offset}: ${why}`)
@@ -53,10 +55,8 @@ export async function findRecord(call: ApiCall, maxValueBytes: number): Promise<
 /** Null if there is none at the offset. The caller has checked the rights. */
 export async function findRecordIn(
   call: ApiCall,
-  topic: string,
-  partition: number,
-  offset: number,
-  maxValueBytes: number = SHOWN_BYTES,
+  { topic, partition, offset }: TopicPartition & { readonly offset: number },
+  maxValueBytes: number,
 ): Promise<ShownRecord | null> {
   const search = searchRecords(call, {
     topic,

@@ -7,14 +7,8 @@ import { FilterError, parseFilter } from '@weir/filter'
 import { type ApiCall, json } from '../call/api-call.ts'
 import { ApiError } from '../call/api-error.ts'
 import { bodyOf, invalid, queryNumber, topicOf, wholeNumber } from '../call/input.ts'
-import {
-  CSV_HEAD,
-  checkWhole,
-  csvLine,
-  jsonLine,
-  maxExportedBytes,
-  type ShownRecord,
-} from './record-json.ts'
+import type { SearchLine, ShownRecord } from '../types.ts'
+import { CSV_HEAD, checkWhole, csvLine, jsonLine, maxExportedBytes } from './record-json.ts'
 import { type SearchOptions, type SearchPiece, searchRecords } from './record-search.ts'
 import { copyHere, type SliceRequest, searchSlice } from './search-slice.ts'
 import { bytesToRead, withSchemas } from './with-schemas.ts'
@@ -138,7 +132,7 @@ async function* asLines(
 ): AsyncGenerator<string> {
   for await (const piece of pieces) {
     const { kind, ...content } = piece
-    const shown =
+    const shown: SearchLine =
       piece.kind === 'hits'
         ? { ...content, hits: await withSchemas(call, topic, piece.hits, SHOWN_BYTES) }
         : content

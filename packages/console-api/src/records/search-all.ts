@@ -6,7 +6,7 @@ import type { HttpResponse } from '@weir/core'
 import { quoted } from '@weir/filter'
 import { type ApiCall, CHANGES_TOPIC, json } from '../call/api-call.ts'
 import { invalid } from '../call/input.ts'
-import type { ShownRecord } from './record-json.ts'
+import type { FoundRecords, ShownRecord } from '../types.ts'
 import { searchRecords } from './record-search.ts'
 import { bytesToRead, withSchemas } from './with-schemas.ts'
 
@@ -44,7 +44,7 @@ export async function searchAll(call: ApiCall): Promise<HttpResponse> {
     reading.searches.leave()
   }
   records.sort((a, b) => a.timeMs - b.timeMs)
-  return json({ records, searchedTopics, topics: topics.length })
+  return json<FoundRecords>({ records, searchedTopics, topics: topics.length })
 }
 
 /** False only if this node knows that nothing came in. */

@@ -5,7 +5,8 @@ import { NODE_TYPE, type Partition, type Services } from '@weir/broker/inspect'
 import { scaledToHeap } from '@weir/core'
 import type { ApiCall } from '../call/api-call.ts'
 import { ApiError } from '../call/api-error.ts'
-import { type ShownRecord, shownRecord } from './record-json.ts'
+import type { ShownRecord } from '../types.ts'
+import { shownRecord } from './record-json.ts'
 import {
   type FoundRecord,
   type SearchInput,

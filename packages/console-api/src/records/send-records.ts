@@ -16,6 +16,7 @@ import {
   topicOf,
   wholeNumber,
 } from '../call/input.ts'
+import type { Sent, SentRecords } from '../types.ts'
 
 const TIMEOUT_MS = 30_000
 const ALL_REPLICAS = -1
@@ -27,11 +28,6 @@ const RECORDS_PER_TURN = 1_000
 interface Outgoing {
   readonly given: Fields[]
   readonly built: NewRecord[]
-}
-
-interface Sent {
-  readonly partition: number
-  readonly offset: string
 }
 
 export async function sendRecords(call: ApiCall): Promise<HttpResponse> {
@@ -64,7 +60,7 @@ export async function sendRecords(call: ApiCall): Promise<HttpResponse> {
       sendBuilt(call, { topic: name, partition }, records),
     ),
   )
-  return json({ sent: sent.flat() }, 201)
+  return json<SentRecords>({ sent: sent.flat() }, 201)
 }
 
 /** Throws an ApiError if there is none. */

@@ -1,7 +1,8 @@
 // Adds the JSON form to the keys and values of records that name a schema.
 
 import type { ApiCall } from '../call/api-call.ts'
-import { type ShownBytes, type ShownRecord, shortened } from './record-json.ts'
+import type { ShownBytes, ShownRecord } from '../types.ts'
+import { shortened } from './record-json.ts'
 
 const SCHEMAS_TOPIC = '_schemas'
 const PREFIX_BYTES = 5

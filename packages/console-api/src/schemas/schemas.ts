@@ -6,6 +6,7 @@ import type { Registry } from '@weir/gateway/inspect'
 import { type ApiCall, json } from '../call/api-call.ts'
 import { ApiError } from '../call/api-error.ts'
 import { queryNumber } from '../call/input.ts'
+import type { SubjectList, SubjectVersions } from '../types.ts'
 import type { SchemaBook } from './schema-book.ts'
 
 export type OpenBook = () => Promise<SchemaBook>
@@ -28,14 +29,14 @@ async function ask<T>(openBook: OpenBook, run: (book: SchemaBook) => Promise<T>)
 }
 
 export async function listSchemas(call: ApiCall, openBook: OpenBook): Promise<HttpResponse> {
-  return json({ subjects: await ask(openBook, book => book.subjects(call.viewer)) })
+  return json<SubjectList>({ subjects: await ask(openBook, book => book.subjects(call.viewer)) })
 }
 
 export async function describeSchema(call: ApiCall, openBook: OpenBook): Promise<HttpResponse> {
   const name = call.param('subject')
   const version = queryNumber(call, 'version')
   const found = await ask(openBook, book => book.subject(call.viewer, name, version))
-  if (found !== null) return json(found)
+  if (found !== null) return json<SubjectVersions>(found)
   const what = version === null ? `subject ${name}` : `version ${version} of subject ${name}`
   throw new ApiError(404, 'UNKNOWN_SCHEMA', `there is no ${what} that you may see`)
 }

@@ -1,6 +1,5 @@
 // GET topics/T/P/OFFSET/life: what became of a record. What is not known any more is null, and never guessed.
 
-import type { Writer } from '@weir/broker/inspect'
 import type { HttpResponse } from '@weir/core'
 import { quoted } from '@weir/filter'
 import { batchAttributes, batchRecordCount, codecOf, isTransactional } from '@weir/protocol'
@@ -12,33 +11,14 @@ import { letterTopicsHere, type NewestLetters } from '../dead-letters/dead-lette
 import { commitsAt } from '../groups/group-history.ts'
 import { type GroupLag, groupLags, retentionOf } from '../groups/group-lag.ts'
 import { findRecord } from '../records/record.ts'
-import type { ShownRecord } from '../records/record-json.ts'
 import { quickSearch } from '../records/search-all.ts'
+import type { FoundLetter, Reader, RecordTimeline, ShownRecord, Storage } from '../types.ts'
 
 const SHOWN_BYTES = 1_000
 const MAX_LETTER_TOPICS = 5
 const MAX_DATED_GROUPS = 10
 const EXACT_MS = 1_000
 const MAX_STEPS = 16
-
-interface Storage {
-  readonly codec: string
-  readonly batchRecords: number
-  readonly isTransactional: boolean
-  /** Nodes that have the record. */
-  readonly on: readonly number[]
-  readonly copies: number
-  /** Null: not known any more. */
-  readonly writer: Writer | null
-}
-
-interface Reader {
-  readonly group: string
-  readonly isRead: boolean
-  /** When it committed an offset behind the record; null: not yet, or not known any more. */
-  readonly readMs: number | null
-  readonly behindMs: number
-}
 
 export async function recordTimeline(call: ApiCall, seen: NewestLetters): Promise<HttpResponse> {
   const record = await findRecord(call, SHOWN_BYTES)
@@ -50,7 +30,7 @@ export async function recordTimeline(call: ApiCall, seen: NewestLetters): Promis
     newerOf(call, topic, record),
   ])
   const retentionMs = retentionOf(call.services, topic)
-  return json({
+  return json<RecordTimeline>({
     timeMs: record.timeMs,
     storage,
     readers,
@@ -174,14 +154,6 @@ async function readTime(call: ApiCall, group: GroupLag, place: Place): Promise<n
     } else unreadMs = middleMs
   }
   return isKnown ? Math.round(readMs) : null
-}
-
-interface FoundLetter {
-  readonly topic: string
-  readonly partition: number
-  readonly offset: string
-  readonly timeMs: number
-  readonly reason: string
 }
 
 async function lettersOf(

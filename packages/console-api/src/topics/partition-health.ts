@@ -2,6 +2,7 @@
 
 import type { Services } from '@weir/broker/inspect'
 import type { PartitionImage, TopicImage } from '@weir/controller'
+import type { Cause } from '../types.ts'
 
 /** 0: in sync. 1: replicas are missing. 2: writes with acks=all are refused. 3: no leader. */
 export type Health = 0 | 1 | 2 | 3
@@ -23,11 +24,6 @@ export function healthOf({ leader, isr, replicas }: PartitionImage, minInsync: n
   if (leader < 0) return 3
   if (isr.length < Math.min(minInsync, replicas.length)) return 2
   return isr.length < replicas.length ? 1 : 0
-}
-
-export interface Cause {
-  readonly text: string
-  readonly fix: string
 }
 
 /** Null for a healthy partition. */

@@ -3,6 +3,7 @@
 
 import type { Partition, Services } from '@weir/broker/inspect'
 import type { Clock } from '@weir/core'
+import type { Traffic } from '../types.ts'
 
 /** A shorter time makes rates jump. */
 const MIN_SPAN_MS = 2_000
@@ -11,11 +12,6 @@ const MAX_SPAN_MS = 30_000
 
 export interface TopicRates {
   readonly recordsPerSecond: number
-  readonly bytesInPerSecond: number
-  readonly bytesOutPerSecond: number
-}
-
-export interface Traffic {
   readonly bytesInPerSecond: number
   readonly bytesOutPerSecond: number
 }

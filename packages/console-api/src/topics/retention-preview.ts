@@ -5,6 +5,7 @@ import { topicConfig } from '@weir/settings'
 import { type ApiCall, json } from '../call/api-call.ts'
 import { gather } from '../call/gather.ts'
 import { wholeNumber } from '../call/input.ts'
+import type { RetentionPreview } from '../types.ts'
 
 /** A null value goes back to the default. */
 type Changes = readonly (readonly [string, string | null])[]
@@ -13,13 +14,6 @@ interface Part {
   readonly bytes: number
   readonly offsets: number
   readonly partitions: number
-}
-
-export interface RetentionPreview {
-  readonly deletedBytes: number
-  /** Counted in offsets, so transaction markers and compacted records are included. */
-  readonly deletedRecords: number
-  readonly effects: readonly string[]
 }
 
 /** The settings have to be valid, and must not be applied yet. */

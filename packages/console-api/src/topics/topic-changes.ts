@@ -24,8 +24,9 @@ import {
   wholeNumber,
 } from '../call/input.ts'
 import { noteChange } from '../changes/changes.ts'
+import type { RetentionPreview, TopicChange } from '../types.ts'
 import type { Rates } from './rates.ts'
-import { previewRetention, type RetentionPreview } from './retention-preview.ts'
+import { previewRetention } from './retention-preview.ts'
 import { addParts, topicPart } from './topic-parts.ts'
 
 const TIMEOUT_MS = 30_000
@@ -115,7 +116,7 @@ export async function changeTopic(call: ApiCall): Promise<HttpResponse> {
     throwKafkaError(results[0]?.errorCode ?? 0, results[0]?.errorMessage)
     effects.push('records with a key that is known may go to another partition from now on')
   }
-  return json({ name, ...preview, effects: [...preview.effects, ...effects] })
+  return json<TopicChange>({ name, ...preview, effects: [...preview.effects, ...effects] })
 }
 
 export async function deleteTopic(call: ApiCall): Promise<HttpResponse> {

@@ -4,16 +4,8 @@
 import type { Services } from '@weir/broker/inspect'
 import { isInternalTopic } from '@weir/controller'
 import { CHANGES_TOPIC } from '../call/api-call.ts'
+import type { TopicFacts } from '../types.ts'
 import { healthOf, isWhole, minInsyncOf } from './partition-health.ts'
-
-export interface TopicFacts {
-  readonly name: readonly string[]
-  readonly partitions: readonly number[]
-  readonly copies: readonly number[]
-  /** 1 or 0, to keep the JSON short. */
-  readonly isInternal: readonly number[]
-  readonly health: readonly number[]
-}
 
 export class TopicFactsCache {
   readonly #services: Services

@@ -2,17 +2,8 @@
 
 import type { Partition, Services } from '@weir/broker/inspect'
 import type { TopicImage } from '@weir/controller'
+import type { TopicPart } from '../types.ts'
 import type { Rates, TopicRates } from './rates.ts'
-
-export interface TopicPart {
-  bytes: number
-  records: number
-  /** -1: unknown. */
-  oldestMs: number
-  recordsPerSecond: number
-  bytesInPerSecond: number
-  bytesOutPerSecond: number
-}
 
 /** By topic. Topics without a partition led here are left out. */
 export function topicParts(services: Services, meter: Rates): Map<string, TopicPart> {

@@ -6,16 +6,10 @@ import type { HttpResponse } from '@weir/core'
 import { type ApiCall, json } from '../call/api-call.ts'
 import { gather } from '../call/gather.ts'
 import { topicOf } from '../call/input.ts'
+import type { PartitionPart, Topic } from '../types.ts'
 import { causeOf, healthOf, minInsyncOf } from './partition-health.ts'
 import type { Rates } from './rates.ts'
 import { addParts, topicPart } from './topic-parts.ts'
-
-interface PartitionPart {
-  readonly start: string
-  readonly end: string
-  readonly bytes: number
-  readonly oldestMs: number
-}
 
 interface TopicDetails {
   readonly partitions: Record<number, PartitionPart>
@@ -29,7 +23,7 @@ export async function describeTopic(call: ApiCall, rates: Rates): Promise<HttpRe
   const { parts, silent } = await gather(call, () => detailsHere(call, rates, topic))
   if (call.isFromPeer) return json(parts[0])
   const minInsync = minInsyncOf(services, topic)
-  return json({
+  return json<Topic>({
     name,
     topicId: topic.topicId,
     isInternal: isInternalTopic(name),

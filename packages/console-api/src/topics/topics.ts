@@ -4,23 +4,24 @@
 import type { HttpResponse } from '@weir/core'
 import { type ApiCall, json } from '../call/api-call.ts'
 import { gather } from '../call/gather.ts'
+import type { Names, TopicColumns, TopicFacts, TopicPart } from '../types.ts'
 import type { Rates } from './rates.ts'
-import type { TopicFacts, TopicFactsCache } from './topic-facts.ts'
-import { addParts, type TopicPart, topicParts } from './topic-parts.ts'
+import type { TopicFactsCache } from './topic-facts.ts'
+import { addParts, topicParts } from './topic-parts.ts'
 
 export async function listTopics(
   call: ApiCall,
   cache: TopicFactsCache,
   rates: Rates,
 ): Promise<HttpResponse> {
-  if (call.query.get('names') === '1') return json({ name: visibleTopics(call, cache).name })
+  if (call.query.get('names') === '1') return json<Names>({ name: visibleTopics(call, cache).name })
   const { parts, silent } = await gather<Parts>(call, () => topicParts(call.services, rates))
   const byName = parts.map(part => (part instanceof Map ? part : new Map(Object.entries(part))))
   if (call.isFromPeer) return json(Object.fromEntries(byName[0] ?? []))
   const facts = visibleTopics(call, cache)
   const sums = facts.name.map(name => addParts(byName.map(part => part.get(name))))
   const rounded = (value: number) => Math.round(value * 10) / 10
-  return json({
+  return json<TopicColumns>({
     ...facts,
     records: sums.map(({ records }) => records),
     bytes: sums.map(({ bytes }) => bytes),
