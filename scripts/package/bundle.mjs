@@ -33,6 +33,8 @@ const ENTRIES = {
   client: compiled('weir/dist/client.js'),
   'kafka-tools': compiled('weir/dist/kafka-tools.js'),
   'worker-thread': compiled('core/dist/node/worker-thread.js'),
+  // A worker imports the file that defines its job. As an entry, the search comes without the broker.
+  'search-job': compiled('console-api/dist/records/search-job.js'),
 }
 
 const PUBLISHED = [
