@@ -221,7 +221,7 @@ export const MUTATIONS = [
   ['settings: combinations that cannot work', 'settings/load', 'if (this.#problems.length === 0)', 'if (false)', 'settings/settings'],
   ['faults: clear lets delayed requests go on', 'broker/faults/fault-plan', 'for (const { timer, run } of this.#delayed)', 'for (const { timer, run } of [])', 'broker/faults/faults'],
   ['faults: spares the own client', 'broker/faults/fault-plan', 'request.clientId === this.#options.sparedClientId', 'false', 'broker/faults/faults'],
-  ['readyz: a fenced broker is not ready', 'broker/http/node-pages', 'if (node.isBroker)', 'if (false)', 'broker/http/http'],
+  ['readyz: a fenced broker is not ready', 'broker/metrics/node-pages', 'if (node.isBroker)', 'if (false)', 'broker/metrics/node-pages'],
   ['coordinator: one shard that refuses ends no answer', 'broker/shard-directory', 'return onRefused(coordinatorErrorOf(error), ids)', 'throw error', 'broker/group-shards'],
   ['client: a rebalance ends a poll that waits', 'client/fetcher', 'records.length > 0 || this.#isWoken ||', 'records.length > 0 ||', 'client/group/group-consumer'],
   ['client: a failing partition starves no other', 'client/fetcher', 'failures.push(error)', 'throw error', 'client/fetcher'],

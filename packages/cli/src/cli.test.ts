@@ -119,7 +119,7 @@ t.test('a broker that is not there: exit code 1 and what to do', async t => {
 t.test('weir bench says when there is no broker, or no process to measure', async t => {
   const alone = await weir('bench', 'produce-one', '--seconds', '1')
   t.equal(alone.code, 1)
-  t.match(alone.err, /127\.0\.0\.1:1 .*nothing listens there; start a broker with 'weir start'/)
+  t.match(alone.err, /127\.0\.0\.1:1: nothing listens there\. Start a broker with 'weir start'/)
   for (const flag of [
     ['--seconds', 'x'],
     ['--seconds', '0'],

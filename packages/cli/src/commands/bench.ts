@@ -1,6 +1,5 @@
 // weir bench: the load harness against any address.
 import { BenchError, formatReport, runBench, SCENARIOS, scenarioByName } from '@weir/bench'
-import { NetError } from '@weir/core'
 import { defineCommand } from '../command.ts'
 import { bootstrapText, commandEnv } from '../connection/connect.ts'
 import { CommandError, UsageError } from '../errors.ts'
@@ -75,10 +74,6 @@ export const benchCommand = defineCommand({
       return 0
     } catch (error) {
       if (error instanceof BenchError) throw new CommandError(error.message, error)
-      if (error instanceof NetError && error.code === 'ECONNREFUSED') {
-        const advice = "start a broker with 'weir start', or name another address with --bootstrap"
-        throw new CommandError(`${error.message}: nothing listens there; ${advice}`, error)
-      }
       throw error
     }
   },
