@@ -89,5 +89,6 @@ export async function prepare({ withTypes = false, isInstalled = false } = {}) {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  await prepare({ withTypes: process.argv.includes('--types') })
+  const has = flag => process.argv.includes(flag)
+  await prepare({ withTypes: has('--types'), isInstalled: has('--installed') })
 }
