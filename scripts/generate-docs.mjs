@@ -1,39 +1,34 @@
-// Makes docs/reference/config.md from the tables of settings, docs/reference/metrics.md from the table of metrics,
-// docs/reference/limits.md from the tagged constants (limits-page.mjs), and
-// docs/reference/apis.md from the table of APIs and the comments at the top of their handlers; renews the measured
-// figures in docs/reference/performance.md and the README. With --check it only says whether the files are up to date,
-// whether every setting that the tables call supported is read somewhere, and whether the handlers
-// name the versions that the table has (exit code 1 if not).
+// Generates the reference under docs/reference from the code: commands, settings, APIs, metrics,
+// limits, HTTP routes, and the tables of differences from Kafka. It also renews the measured figures.
+// With --check it only reports whether the pages are up to date, whether every supported setting is
+// read somewhere, and whether handlers and routes match their descriptions (exit code 1 if not).
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pagesWithFigures } from '../benchmarks/bench-tables.mjs'
 import { limitsPage } from './lib/limits-page.mjs'
+import { built, generatedNote, pageWithRegions, table, wrap } from './lib/markdown.mjs'
+import { consoleRoutes, registryRoutes, restRoutes } from './lib/route-tables.mjs'
 import { prepare, ROOT } from './prepare.mjs'
 
 if (!process.argv.includes('--no-build')) await prepare()
-const { allGroupRows, allTopicRows, BROKER_AREAS } = await import(
-  new URL('../packages/settings/dist/index.js', import.meta.url).href
-)
-const { LATENCY_BOUNDS_SECONDS, METRIC_AREAS } = await import(
-  new URL('../packages/core/dist/metrics/index.js', import.meta.url).href
-)
-const { API_ROWS } = await import(
-  new URL('../packages/broker/dist/handlers/api-table.js', import.meta.url).href
-)
+const { allGroupRows, allTopicRows, BROKER_AREAS } = await built('settings', 'index')
+const { LATENCY_BOUNDS_SECONDS, METRIC_AREAS } = await built('core', 'metrics/index')
+const { API_ROWS } = await built('broker', 'handlers/api-table')
+// This module imports built code, so it is loaded after the build.
+const { cliPage } = await import('./lib/cli-page.mjs')
 
 const problems = []
 
 const INTRO = `# Settings
 
-Made by \`node scripts/generate-docs.mjs\` from the tables in \`packages/settings\`: do not edit.
+${generatedNote('the tables in packages/settings')}
 
-Names, types and defaults are Kafka's, so that a \`server.properties\` works as it is; where Weir's
-default differs, Kafka's is named. Sources, later wins: defaults, \`--config FILE\`, environment
-(\`WEIR_LOG_RETENTION_HOURS=24\`), \`--set key=value\`, flags. \`WEIR_\` variables of our own settings
-leave out their \`weir.\`: \`WEIR_HTTP_LISTEN\`.
+Settings have Kafka's names, types and defaults, so an existing \`server.properties\` works. Where Weir's default differs,
+the table also gives Kafka's. Settings that begin with \`weir.\` exist only in Weir.
+[Running a node](node.md#where-settings-come-from) lists the sources of settings and their precedence.
 
-Change: **no** = at a restart, **broker** = for one running broker, **all** = for all running brokers
-at once.
+The column "change" says whether a setting can change without a restart: **no**, for one **broker**, or for **all**
+brokers at once.
 `
 
 const CHANGE = { 'read-only': 'no', 'per-broker': 'broker', 'cluster-wide': 'all' }
@@ -71,7 +66,7 @@ function usedTable(rows, isTopic) {
 }
 
 function unusedTable(rows) {
-  const lines = ['| setting | default | meaning | why not |', '| --- | --- | --- | --- |']
+  const lines = ['| setting | default | meaning | reason |', '| --- | --- | --- | --- |']
   for (const row of rows) {
     lines.push(`| \`${row.key}\` | ${text(row.defaultText)} | ${row.doc} | ${row.reason} |`)
   }
@@ -83,10 +78,16 @@ function section(title, rows, isTopic = false) {
   const parts = [`### ${title}`]
   if (of('supported').length > 0) parts.push(usedTable(of('supported'), isTopic))
   if (of('refused').length > 0) {
-    parts.push('Refused, unless it says the default:', unusedTable(of('refused')))
+    parts.push(
+      'The node refuses any value other than the default for these settings:',
+      unusedTable(of('refused')),
+    )
   }
   if (of('accepted').length > 0) {
-    parts.push('Taken without effect, with a warning:', unusedTable(of('accepted')))
+    parts.push(
+      'The node accepts these settings with a warning, and they have no effect:',
+      unusedTable(of('accepted')),
+    )
   }
   return parts.join('\n\n')
 }
@@ -129,15 +130,15 @@ function unreadSettings() {
     .map(row => row.key)
 }
 
-const APIS_INTRO = `# APIs
+const APIS_INTRO = `# Kafka APIs
 
-Made by \`node scripts/generate-docs.mjs\` from the table of APIs and the comments of their handlers:
-do not edit.
+${generatedNote('the table of APIs and the comments of their handlers')}
 
-What a node answers, with Apache Kafka 4.4.0's version ranges, and on which of its listeners: those of
-clients (broker), or the one for other nodes (controller). ApiVersions lists the same; a request for
-anything else closes the connection, with a line in the log. What is marked *passed on* is answered by
-the active controller, whichever broker is asked.
+A node serves these APIs, with the version ranges of Apache Kafka 4.4.0. Broker listeners are for clients, and the
+controller listener is for other nodes. A broker forwards the APIs that are marked *forwarded* to the active controller.
+
+The response to ApiVersions lists the same APIs. If a client sends any other request, the node logs it and closes the
+connection. [Compatibility](compatibility.md) lists the differences from Kafka that concern no single API.
 `
 
 /** The comment at the top of each handler: its lines, joined by paragraph. */
@@ -153,7 +154,22 @@ function handlerComments() {
     })
 }
 
-function apiLine(row, comments) {
+/**
+ * What a handler's comment says about an API after "Difference from Kafka:". A handler of several
+ * APIs can describe one of them with "Difference from Kafka in NAME:".
+ */
+function differenceOf(name, comment) {
+  const [, ...parts] = comment.split(/^Differences? from Kafka/m)
+  const part = [` in ${name}: `, ': ']
+    .map(start => parts.find(each => each.startsWith(start))?.slice(start.length))
+    .find(each => each !== undefined)
+  return part
+    ?.trim()
+    .replaceAll('\n', ' ')
+    .replace(/^./, letter => letter.toUpperCase())
+}
+
+function apiCells(row, comments) {
   const { name } = row.definition
   const pattern = new RegExp(`\\b${name}(?: \\([^)]*\\))?, versions? (\\d+)(?:-(\\d+))?`)
   const comment = comments.find(text => pattern.test(text)) ?? ''
@@ -162,47 +178,57 @@ function apiLine(row, comments) {
     const range = `${row.minVersion}-${row.maxVersion}`
     problems.push(`the handler of ${name} does not say that it answers versions ${range}`)
   }
-  const difference = /^Differences? from Kafka: ([\s\S]*)$/m
-    .exec(comment)?.[1]
-    .replaceAll('\n', ' ')
+  const difference = differenceOf(name, comment)
   if (difference === undefined) {
     problems.push(`the handler of ${name} does not say where it differs from Kafka`)
   }
   const versions = `${row.advertisedMinVersion}-${row.maxVersion}`
-  const listeners = row.listeners.join(', ') + (row.definition.isOfController ? ', passed on' : '')
-  return `| ${row.definition.key} | ${name} | ${versions} | ${listeners} | ${difference} |`
+  const listeners = row.listeners.join(', ') + (row.definition.isOfController ? ', forwarded' : '')
+  return [String(row.definition.key), name, versions, listeners, difference ?? '']
 }
 
-function apisPage() {
-  const comments = handlerComments()
-  const lines = API_ROWS.filter(row => !row.isPrivate).map(row => apiLine(row, comments))
-  const head = [
-    '| key | API | versions | listeners | differences from Kafka |',
-    '| --- | --- | --- | --- | --- |',
-  ]
-  return [APIS_INTRO, ...head, ...lines, ''].join('\n')
+const comments = handlerComments()
+const apis = API_ROWS.filter(row => !row.isPrivate).map(row => apiCells(row, comments))
+const API_HEADS = ['Key', 'API', 'Versions', 'Listeners', 'Differences from Kafka']
+const apisPage = `${APIS_INTRO}\n${table(API_HEADS, apis)}\n`
+
+const allSettings = [...Object.values(BROKER_AREAS).flat(), ...allTopicRows(), ...allGroupRows()]
+
+function compatibilityRegions() {
+  const differing = apis.filter(cells => !cells[4].startsWith('None known'))
+  const otherDefaults = allSettings.filter(row => row.kafkaDefault !== undefined)
+  const refused = allSettings.filter(row => row.support === 'refused')
+  return {
+    apis: table(
+      ['API', 'Difference'],
+      differing.map(cells => [cells[1], cells[4]]),
+    ),
+    defaults: table(
+      ['Setting', 'Weir', 'Kafka'],
+      otherDefaults.map(row => [`\`${row.key}\``, text(row.defaultText), text(row.kafkaDefault)]),
+    ),
+    'refused settings': wrap(refused.map(row => `\`${row.key}\``).join(', ')),
+  }
 }
 
-const METRICS_INTRO = `# Metrics and health
+const METRICS_INTRO = `# Metrics and health checks
 
-Made by \`node scripts/generate-docs.mjs\` from the table in \`packages/core/src/metrics\`: do not edit.
+${generatedNote('the table in packages/core/src/metrics')}
 
-A node answers over HTTP at 127.0.0.1:8080, unless \`--http HOST:PORT\` (or \`weir.http.listen\`) names another address or
-\`off\`; the nodes of \`--brokers N\` count up from it. An address that is taken is a warning, and the node runs without.
+A node serves these paths on its [HTTP port](http.md). They accept only GET and HEAD, and need no password, although
+metrics contain the names of topics and groups. [Monitor a cluster](../guides/monitoring.md) suggests alerts.
 
-- \`/metrics\`: Prometheus text. \`/metrics?partitions=1\` adds the series of every partition, which may be many;
-  \`/metrics?area=NAME\` leaves out all but one of process, requests, cluster, topics, replication, groups,
-  transactions.
-- \`/healthz\`: 200 while the process is alive.
-- \`/readyz\`: 200 while the node serves: its broker is registered and not fenced, or, on a node that is a controller
-  only, its quorum has a leader. 503 with the reason otherwise: during the start, too.
+| Path | Response |
+| --- | --- |
+| \`/metrics\` | All metrics in Prometheus text format, except those that are marked "on request". |
+| \`/metrics?partitions=1\` | The same, with the series of every partition, which may be many. |
+| \`/metrics?area=NAME\` | One area: process, requests, cluster, topics, replication, groups or transactions. |
+| \`/healthz\` | Status 200 while the process is alive. |
+| \`/readyz\` | Status 200 while the broker is registered and not fenced or, on a node that is only a controller, while the quorum has a leader. Otherwise, and during the start, status 503 with the reason. |
 
-GET and HEAD only, without a password: names of topics and groups can be read there. Connections, headers and the time
-that an exchange takes are bounded.
-
-\`config/grafana/weir.json\` is a dashboard on these metrics. Latencies are counted in buckets that double, from
-${LATENCY_BOUNDS_SECONDS[0] * 1e6} us to ${LATENCY_BOUNDS_SECONDS.at(-1).toFixed(1)} s. Topics beyond the first 500 are counted together as \`(others)\`; groups beyond the first 1,000
-have no lag.
+Latency histograms have buckets that double from ${LATENCY_BOUNDS_SECONDS[0] * 1e6} microseconds to ${LATENCY_BOUNDS_SECONDS.at(-1).toFixed(1)} seconds. Topics beyond the first 500 are
+counted together as \`(others)\`, and groups beyond the first 1,000 have no lag metrics. \`config/grafana/weir.json\` is a
+dashboard for these metrics.
 `
 
 function metricLine({ name, kind, labels, isOnRequest, help }) {
@@ -221,13 +247,20 @@ function metricsPage() {
   return [METRICS_INTRO, ...areas].join('\n')
 }
 
+const regionsByPage = {
+  'docs/reference/compatibility.md': compatibilityRegions(),
+  'docs/reference/console-api.md': { routes: consoleRoutes(problems) },
+  'docs/reference/rest.md': { routes: await restRoutes() },
+  'docs/reference/schema-registry.md': { routes: registryRoutes(problems) },
+}
 const pages = {
+  'docs/reference/cli.md': await cliPage(),
   'docs/reference/config.md': configPage,
-  'docs/reference/apis.md': apisPage(),
+  'docs/reference/apis.md': apisPage,
   'docs/reference/metrics.md': metricsPage(),
-  'docs/reference/limits.md': await limitsPage(
-    [...Object.values(BROKER_AREAS).flat(), ...allTopicRows(), ...allGroupRows()],
-    problems,
+  'docs/reference/limits.md': await limitsPage(allSettings, problems),
+  ...Object.fromEntries(
+    Object.entries(regionsByPage).map(([page, regions]) => [page, pageWithRegions(page, regions)]),
   ),
   ...pagesWithFigures(),
 }

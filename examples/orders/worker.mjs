@@ -1,32 +1,38 @@
-// Works off the queue `orders`. Run several: each order goes to one of them, those of a customer in their order.
-// With --mended the payment of customer 13 works, too.
+// Charges the orders of the queue `orders`, and ends when no order has arrived for five seconds.
+// The payments of customer 13 fail, unless the worker is started with --fixed.
 import { ShareConsumer } from 'weir/client'
 
-const isMended = process.argv.includes('--mended')
-const bootstrap = process.env.WEIR_BOOTSTRAP ?? '127.0.0.1:9092'
+const IDLE_MS = 5000
+const isFixed = process.argv.includes('--fixed')
+const print = line => process.stdout.write(`${line}\n`)
+
 const consumer = new ShareConsumer({
-  bootstrap,
+  bootstrap: process.env.WEIR_BOOTSTRAP ?? '127.0.0.1:9092',
   groupId: 'orders',
   topics: ['orders'],
   prefetch: 100,
 })
-const done = new Map()
-const print = line => process.stdout.write(`${line}\n`)
-
 process.once('SIGINT', () => consumer.close())
-process.once('SIGTERM', () => consumer.close())
-const timer = setInterval(() => {
-  const count = [...done.values()].reduce((sum, each) => sum + each, 0)
-  print(`${count} orders of ${done.size} customers`)
-}, 1000)
 
-async function pay(order, record) {
-  if (order.customer === 13 && !isMended) {
-    print(`payment ${order.number} of customer 13 fails, try ${record.deliveryCount}`)
-    throw new Error('declined')
-  }
-  done.set(order.customer, (done.get(order.customer) ?? 0) + 1)
+const customers = new Set()
+let chargedCount = 0
+// The first record may take longer, because the group has to form.
+let idleTimer = setTimeout(() => consumer.close(), 6 * IDLE_MS)
+
+function charge(record) {
+  clearTimeout(idleTimer)
+  idleTimer = setTimeout(() => consumer.close(), IDLE_MS)
+  const order = JSON.parse(String(record.value))
+  if (order.customer === 13 && !isFixed) throw new Error('card declined')
+  customers.add(order.customer)
+  chargedCount++
 }
 
-await consumer.run(record => pay(JSON.parse(record.value), record), { concurrency: 20 })
-clearInterval(timer)
+// The Kafka protocol cannot carry the handler's error to the broker, so the worker logs it.
+function logFailure(error, { key, partition, offset, deliveryCount }) {
+  print(`${key} at ${partition}/${offset}, delivery ${deliveryCount}: ${error.message}`)
+}
+
+await consumer.run(charge, { concurrency: 20, onError: logFailure })
+clearTimeout(idleTimer)
+print(`orders charged: ${chargedCount}, customers: ${customers.size}`)

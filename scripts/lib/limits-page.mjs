@@ -8,6 +8,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { ROOT } from '../prepare.mjs'
+import { generatedNote } from './markdown.mjs'
 
 /** The areas in the order of the page, each with its settings that are limits. */
 const SETTINGS_BY_AREA = {
@@ -58,7 +59,7 @@ const SETTINGS_BY_AREA = {
 
 const INTRO = `# Limits
 
-Made by \`node scripts/generate-docs.mjs\` from the constants and settings in the code: do not edit.
+${generatedNote('the constants and settings in the code')}
 
 Each area lists its fixed limits and then the [settings](config.md) that are limits, with their defaults.
 

@@ -2,16 +2,10 @@
 // since it knows the broker. The broker's code is loaded when `weir start` needs it.
 import { fileURLToPath } from 'node:url'
 import { runCliProcess } from '@weir/cli'
+import { startEntry } from './start-entry.ts'
 import { VERSION } from './version.ts'
 
 await runCliProcess({
   version: VERSION,
-  extraCommands: [
-    {
-      usage: 'start',
-      describe: 'Run a node, or with --brokers a whole cluster on this machine',
-      load: async () =>
-        (await import('./start-command.ts')).startCommandOf(fileURLToPath(import.meta.url)),
-    },
-  ],
+  extraCommands: [startEntry(fileURLToPath(import.meta.url))],
 })

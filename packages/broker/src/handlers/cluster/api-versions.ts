@@ -1,7 +1,7 @@
 // ApiVersions, versions 0-5.
 // v3 names the client's software (KIP-511) and sends features; v4 also those that begin at 0; v5 names
 // the node that the client means to reach (KIP-1242), so that a wrong address is noticed. A version above gets the v0 answer of dispatch.ts: error 35 and the row of ApiVersions.
-// Difference from Kafka: only what works is listed.
+// Difference from Kafka: The response lists only the APIs that Weir implements.
 
 import { SUPPORTED_FEATURES } from '@weir/controller'
 import {

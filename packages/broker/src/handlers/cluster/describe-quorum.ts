@@ -1,6 +1,7 @@
 // DescribeQuorum, versions 0-2, answered by the active controller.
 // v1 times of the last fetch; v2 directory ids, messages and the addresses of the voters.
-// Difference from Kafka: nodes push their log to others, so a "fetch" is an answer of the follower.
+// Difference from Kafka: The leader pushes its log to the other nodes, so the time of the last
+// fetch is that of a follower's last response.
 
 import { CLUSTER_METADATA_TOPIC } from '@weir/controller'
 import { ZERO_UUID } from '@weir/core'

@@ -1,6 +1,9 @@
 // AddRaftVoter, versions 0-1, and RemoveRaftVoter, version 0: who votes in the metadata quorum.
 // v1 of AddRaftVoter may be answered before the change is committed.
-// Difference from Kafka: a voter is added once it follows the log already, as an observer.
+// Difference from Kafka in AddRaftVoter: The new voter must already follow the metadata log as an
+// observer.
+// Difference from Kafka in RemoveRaftVoter: A removed voter needs an empty data directory before it
+// can be added again.
 
 import { ZERO_UUID } from '@weir/core'
 import {

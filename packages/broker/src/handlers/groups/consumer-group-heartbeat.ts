@@ -1,9 +1,9 @@
 // ConsumerGroupHeartbeat (KIP-848), versions 0-1.
 // v1: the client makes its member id, and may subscribe by a pattern in RE2 syntax.
 // Patterns match the topics that the member whose heartbeat evaluates them may describe, as in Kafka.
-// Differences from Kafka: the assignment is computed in the heartbeat that needs it, and the first epoch of a group
-// is 1, not 2. Patterns are matched at once, and whenever topics change; with more than 1,000 topics step by step.
-// A static member that comes back may do so in a full group, too.
+// Differences from Kafka: The assignment is computed in the heartbeat that needs it, and a group's
+// first epoch is 1, not 2. Patterns are matched at once and whenever topics change, in several
+// steps if there are more than 1,000 topics. A static member may rejoin a full group.
 
 import {
   type ConsumerGroupHeartbeatRequest,

@@ -1,5 +1,6 @@
 // DeleteGroups, versions 0-3.
-// Difference from Kafka: none known. The message of v3 is for plugins that refuse a deletion; there are none here.
+// Difference from Kafka: None known. The error message of version 3 is for plugins that refuse a
+// deletion, which Weir does not have.
 
 import { type DeleteGroupsRequest, type DeleteGroupsResponseInit, errorCode } from '@weir/protocol'
 import { divide } from '../../access/divide.ts'

@@ -1,8 +1,9 @@
 // JoinGroup, versions 0-9.
 // v4 the member id is required (KIP-394); v5 static members; v7 protocol type; v8 a reason; v9 skipAssignment.
 // The answer waits for the other members of the group.
-// Differences from Kafka: a second JoinGroup of a member ends the first one with REBALANCE_IN_PROGRESS; the
-// initial rebalance delay is 120 ms at least; a static member that comes back may do so in a full group, too.
+// Differences from Kafka: A member's second JoinGroup ends its first one with
+// REBALANCE_IN_PROGRESS. The initial rebalance delay is at least 120 ms. A static member may rejoin
+// a full group.
 
 import { errorCode, type JoinGroupRequest, type JoinGroupResponseInit } from '@weir/protocol'
 import type { RequestContext } from '../../server/request-context.ts'

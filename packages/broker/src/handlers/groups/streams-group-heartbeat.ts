@@ -1,7 +1,7 @@
 // StreamsGroupHeartbeat (KIP-1071), versions 0-1.
 // v1: a wider acceptable recovery lag; a status names the client tags that a member lacks.
-// Differences from Kafka: the broker never asks for a description of the topology, since it stores none; a member
-// that reports other tasks than it was assigned is told its tasks again.
+// Difference from Kafka: The broker stores no topology description and never asks for one. A member
+// that reports other tasks than it was assigned receives its assignment again.
 
 import { isInternalTopic, topicNameProblem } from '@weir/controller'
 import type { StreamsHeartbeatReply } from '@weir/groups'

@@ -1,7 +1,8 @@
 // BrokerHeartbeat, versions 0-2: a broker lives, and how far its metadata is.
 // v1 data directories that failed; v2 directories that take no new replicas.
-// Difference from Kafka: directories are not cordoned. A heartbeat that changes nothing is answered at
-// once: load on the metadata log does not fence healthy brokers. The answer tells how far that log was.
+// Differences from Kafka: Log directories cannot be cordoned. A heartbeat that changes nothing gets
+// its response at once, so load on the metadata log does not fence healthy brokers. The response
+// includes the offset of that log.
 
 import type { PartitionKey } from '@weir/controller'
 import { type Decoded, errorCode, type Init } from '@weir/protocol'

@@ -1,6 +1,6 @@
 // BrokerRegistration, versions 0-4: a starting broker makes itself known to the active controller.
 // v2 ids of its data directories; v3 the epoch of its last clean stop; v4 features that begin at 0.
-// Difference from Kafka: brokers that come from ZooKeeper are unknown.
+// Difference from Kafka: Brokers that migrate from ZooKeeper are not supported.
 
 import { SUPPORTED_FEATURES } from '@weir/controller'
 import {

@@ -1,6 +1,6 @@
 // Envelope, version 0: a request that a broker passes on to the active controller for its client.
-// Difference from Kafka: the answer tells how far the metadata log was, and for how long the client has to
-// pause.
+// Difference from Kafka: The response includes the offset of the metadata log and the client's
+// throttle time.
 
 import {
   type Decoded,

@@ -1,5 +1,5 @@
 // UpdateRaftVoter, version 0: a voter of the metadata quorum is reached at another address from now on.
-// Difference from Kafka: the first listener counts, whatever its name.
+// Difference from Kafka: The first listener in the request is used, whatever its name.
 
 import { ZERO_UUID } from '@weir/core'
 import {

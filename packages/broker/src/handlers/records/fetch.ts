@@ -1,8 +1,8 @@
 // Fetch, versions 4-18.
 // v4 isolation levels; v7 sessions; v9 leader epochs; v11 preferred replica (KIP-392); v12
 // diverging epochs; v13 topic ids; v15 replica state; v16 leader endpoints.
-// Difference from Kafka: a request as a replica is served only under the epoch of that broker's
-// registration, so none below v15 is.
+// Difference from Kafka: A follower's request must carry the epoch of its broker registration, so
+// followers need version 15 or later.
 //
 // A fetch reads what there is. If that is less than min_bytes it waits, subscribed to its partitions,
 // and reads again in the turn in which they have more; at max_wait_ms it answers with what there is. A

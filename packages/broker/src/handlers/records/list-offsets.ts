@@ -1,7 +1,7 @@
 // ListOffsets, versions 1-11: latest, earliest, largest timestamp (v7), earliest local (v8), latest
 // tiered (v9) and earliest pending upload (v11), of which the last two are -1 without tiered storage.
-// Difference from Kafka: a replica id in the request is not believed, it asks as a consumer does:
-// followers of Weir never need the end of the log that way.
+// Difference from Kafka: The replica id in a request is ignored, and the request is served as a
+// consumer's. Weir's followers do not use this API to find the log end offset.
 
 import { DiskError } from '@weir/core'
 import {

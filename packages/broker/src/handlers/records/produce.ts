@@ -1,10 +1,10 @@
 // Produce, versions 3-13; 0-2 are advertised, as Kafka does, and close the connection.
 // v3 record batches; v7 zstd; v8 errors of single records; v9 flexible; v10 leader hints; v13 topic ids.
 // v11 TRANSACTION_ABORTABLE; from v12 on partitions join the transaction by their first records.
-// Differences from Kafka: stricter about what is inside batches (record-validation.ts); acks=1 times out
-// like acks=all; records that decompress to more than 64 MiB (or 8 times max.message.bytes) are
-// CORRUPT_MESSAGE; nobody writes to internal topics, not even a client with the id __admin_client:
-// coordinators assert what they load.
+// Differences from Kafka: The broker validates the contents of batches more strictly. A request
+// with acks=1 can time out as one with acks=all does. Records that decompress to more than 64 MiB
+// (or 8 times max.message.bytes) get CORRUPT_MESSAGE. No client may write to internal topics, not
+// even one with the id `__admin_client`, because coordinators rely on what they load.
 //
 // The hot path: one object a request, which waits in its partitions' queues; no promise, no closure. Of a
 // request with more than 1 MiB of records, what is beyond lines up for turns of its own.

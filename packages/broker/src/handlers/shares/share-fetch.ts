@@ -1,6 +1,7 @@
 // ShareFetch (KIP-932), versions 1-2.
 // v2 can take exactly as many records as it asks for (KIP-1206), and renews locks (KIP-1222).
-// Difference from Kafka: markers and aborted batches never reach members, so that nobody has to acknowledge them.
+// Difference from Kafka: Members never receive transaction markers or aborted batches, and so do
+// not have to acknowledge them.
 //
 // Acknowledgements in the request are handled first, and are durable when the response leaves.
 

@@ -1,6 +1,6 @@
 // ShareGroupHeartbeat (KIP-932), version 1.
-// Difference from Kafka: a member whose partitions are being initialised waits for that, a second at most, and
-// is told its assignment in the response to its first heartbeat instead of five seconds later.
+// Difference from Kafka: A new member waits up to one second for its partitions to be initialized,
+// and receives its assignment in the first response instead of five seconds later.
 
 import type { ShareHeartbeatReply } from '@weir/groups'
 import {

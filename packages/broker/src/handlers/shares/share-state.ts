@@ -1,7 +1,9 @@
 // InitializeShareGroupState, version 0; ReadShareGroupState, version 0; WriteShareGroupState, versions 0-1;
 // DeleteShareGroupState, version 0; ReadShareGroupStateSummary, versions 0-1.
-// Differences from Kafka: the same initialisation once more changes nothing, and states are joined: a write that
-// comes late cannot undo a later one.
+// Difference from Kafka in InitializeShareGroupState: Repeating an initialization changes nothing.
+// Difference from Kafka in WriteShareGroupState: A write is merged into the stored state, so a
+// delayed write cannot undo a later one.
+// Difference from Kafka: None known.
 //
 // The share coordinator, as leaders of partitions on other brokers reach it.
 

@@ -1,7 +1,7 @@
 // IncrementalAlterConfigs, versions 0-1, and AlterConfigs, versions 0-2 (which replaces all overrides of
 // a resource). Topics, brokers ('' is all of them), groups and client metrics.
-// Differences from Kafka: of the loggers there is the root alone, and its level is kept as weir.log.level of
-// the broker; any broker takes the settings of any other.
+// Difference from Kafka: The only logger is the root logger, and its level is stored as the
+// broker's weir.log.level. Any broker accepts changes to the settings of any other broker.
 
 import { CONFIG_RESOURCE, type ConfigChange, type ConfigOperation } from '@weir/controller'
 import {

@@ -1,9 +1,9 @@
 // CreateTopics, versions 2-7.
 // v5 tells the partitions, replicas and settings of the new topic; v6 knows throttling errors; v7 tells
 // the topic id.
-// Difference from Kafka: none known. Many partitions are decided topic after topic, so that the controller
-// does other work in between; as in Kafka, a client whose controller is lost meanwhile finds some of them
-// when it asks again.
+// Differences from Kafka: None known. The controller creates a large request's topics one after
+// another, and does other work in between. As in Kafka, a client that retries after a controller
+// failover may find that some of them exist.
 
 import type { CreatedTopic } from '@weir/controller'
 import { ZERO_UUID } from '@weir/core'

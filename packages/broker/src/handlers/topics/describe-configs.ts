@@ -1,8 +1,8 @@
 // DescribeConfigs, versions 1-4.
 // v3 documentation and types; v4 flexible. Topics, brokers ('' is all of them together), groups, client
 // metrics and loggers; sensitive values are null.
-// Differences from Kafka: a broker of another node is not asked through this one; there is one logger,
-// 'ROOT', which cannot be changed here; one answer has some 500,000 settings at most.
+// Differences from Kafka: A broker describes only its own broker settings. The only logger is ROOT.
+// A response has at most about 500,000 settings.
 
 import { CONFIG_RESOURCE, topicNameProblem } from '@weir/controller'
 import {

@@ -1,8 +1,8 @@
 // Metadata, versions 0-13.
 // v1 null = all topics; v4 the client may forbid creation; v8 authorized operations; v10 topic ids;
 // v12 topics by id; v13 a top-level error, which nothing sets yet.
-// Differences from Kafka: topics are sorted by name. A topic that the request brings into being is in the answer,
-// unless one of its name was just deleted: that client asks whether it is gone, and is told so.
+// Difference from Kafka: Topics are sorted by name. An auto-created topic appears in the same
+// response, unless a topic of that name was deleted moments ago.
 
 import { isInternalTopic, type TopicImage } from '@weir/controller'
 import { ZERO_UUID } from '@weir/core'

@@ -1,7 +1,8 @@
 // AddPartitionsToTxn, versions 0-5: partitions join a transaction.
 // v0-3 are for clients, with one transaction. v4 has several: the leaders of partitions ask whether a
 // partition is in its transaction, or have it added. @platformatic/kafka sends v5 as a client.
-// Difference from Kafka: a partition that is not known here is looked for in the newest metadata first.
+// Difference from Kafka: The coordinator waits for the latest metadata before it reports a
+// partition as unknown.
 
 import {
   type AddPartitionsToTxnRequest,

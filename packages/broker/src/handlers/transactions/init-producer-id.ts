@@ -1,6 +1,6 @@
 // InitProducerId, versions 0-5: a producer id and an epoch, for idempotent and for transactional producers.
 // v3 sends what the producer had, to go on after an error; v4 tells PRODUCER_FENCED from an old epoch.
-// Difference from Kafka: a producer that was replaced cannot abort what its successor has open.
+// Difference from Kafka: A fenced producer cannot abort the open transaction of its successor.
 
 import {
   type ErrorName,

@@ -1,6 +1,6 @@
 // ListTransactions, versions 0-2: the transactions that this broker coordinates.
 // v1 filter by duration; v2 by a pattern that the whole transactional id has to match, in RE2 syntax.
-// Difference from Kafka: patterns that would take long to match are refused.
+// Difference from Kafka: Patterns that would take long to match are refused.
 
 import { compilePattern } from '@weir/groups'
 import {
