@@ -159,7 +159,11 @@ export class LogMoves {
         isCreated = open.state.isCreated
       },
       leave: async () => {
-        await unlessDiskIsFull(target.writeOffsets(), this.#env.log)
+        await unlessDiskIsFull(target.writeOffsets(), this.#env.log).catch((error: unknown) => {
+          // The old directory still has the log, so the new one must not change it.
+          if (isDiskError(error)) target.goOffline(error)
+          throw error
+        })
         if (!isCreated) return
         const leftover = await setAside(this.#env, source, name, 'delete')
         await unlessDiskIsFull(source.writeOffsets(), this.#env.log)
