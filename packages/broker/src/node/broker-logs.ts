@@ -23,11 +23,15 @@ export function openLogs(
   return LogManager.open(env, {
     directories,
     spareBytes: SPARE_BYTES,
+    mayStayUnsynced: true,
     openFileLimit: Math.min(MAX_OPEN_FILES, Math.floor(maxOpen * OPEN_FILE_SHARE)),
     defaultConfig: UNKNOWN_LOG_CONFIG,
     retentionCheckMs: settings.get('log.retention.check.interval.ms'),
     checkpointMs: settings.get('log.flush.offset.checkpoint.interval.ms'),
     tailBudgetBytes: settings.get('weir.tail.memory.bytes'),
+    get journalFromLogs() {
+      return settings.get('weir.journal.min.partitions') || Number.POSITIVE_INFINITY
+    },
     get cleanerBackoffMs() {
       return settings.get('log.cleaner.backoff.ms')
     },

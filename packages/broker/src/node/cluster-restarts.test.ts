@@ -109,6 +109,7 @@ t.test('a start that finds no controllers does not count as a crash', async t =>
   const inVain = cluster.starting(2, ['initial.broker.registration.timeout.ms=1000'])
   await t.rejects(cluster.complete(inVain), /no controller/)
   await cluster.startAll([1, 2])
+  await cluster.sim.run({ forMs: 100 })
   const partition = cluster.get(2).services.metadata.partition('a', 0)
   t.match(partition, { leader: 2, leaderRecoveryState: 0 }, 'nothing may be lost')
 })

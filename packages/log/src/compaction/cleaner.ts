@@ -150,6 +150,7 @@ class Cleaning {
     if (cleanable === null) return null
     if (state.producers === null && !loadProducersSync(state)) return null
     const segments = state.segments.filter(each => each.endOffset <= cleanable.endOffset)
+    await state.context.journal.release(state)
     const aborted = await this.#abortedTransactions()
     const fromOffset = Math.max(state.firstDirtyOffset, state.segments[0]?.baseOffset ?? 0)
     const dirty = segments.filter(each => each.endOffset > fromOffset)
@@ -307,7 +308,7 @@ class Cleaning {
     const { files, env } = state.context
     const { disk } = env
     // Readers continue to use the originals through open files. Their names are removed now.
-    const references = group.map(each => each.fileReference(state.directory))
+    const references = group.map(each => state.fileOf(each))
     for (const reference of references) files.acquire(reference)
     try {
       await disk.rename(path + CLEANED_SUFFIX, path + SWAP_SUFFIX)

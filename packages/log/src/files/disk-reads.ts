@@ -6,6 +6,7 @@ import { type Disk, DiskError, type DiskFile } from '@weir/core'
  * The largest possible index: 2^31 bytes of segment with an entry for each of the smallest batches.
  */
 const MAX_SMALL_FILE_BYTES = 512 * 1024 * 1024
+const firstBytes = Buffer.allocUnsafeSlow(16 * 1024)
 
 /** Null if the file is missing or larger than `maxBytes`. */
 export async function readIfThere(
@@ -37,19 +38,27 @@ export function readSyncIfThere(
     throw error
   }
   try {
-    const size = file.sizeSync()
+    // Most files are small, and asking for the size costs more than reading them.
+    const firstCount = fillSync(file, firstBytes)
+    const size = firstCount < firstBytes.length ? firstCount : file.sizeSync()
     if (size > maxBytes) return null
-    const bytes = Buffer.alloc(size)
-    let done = 0
-    while (done < bytes.length) {
-      const read = file.readSync(bytes, done, bytes.length - done, done)
-      if (read === 0) break
-      done += read
-    }
-    return bytes.subarray(0, done)
+    if (size === firstCount) return Buffer.from(firstBytes.subarray(0, size))
+    const bytes = Buffer.allocUnsafe(size)
+    return bytes.subarray(0, fillSync(file, bytes))
   } finally {
     file.closeSync()
   }
+}
+
+/** Reads from the start of the file until it ends or the target is full. Returns the number of bytes. */
+function fillSync(file: DiskFile, target: Buffer): number {
+  let done = 0
+  while (done < target.length) {
+    const read = file.readSync(target, done, target.length - done, done)
+    if (read === 0) break
+    done += read
+  }
+  return done
 }
 
 export async function namesIn(disk: Disk, directory: string): Promise<string[]> {

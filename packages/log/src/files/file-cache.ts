@@ -12,6 +12,8 @@ export class FileReference {
   readonly mode: 'read' | 'write'
   file: DiskFile | null = null
   users = 0
+  /** Whether the file was used since the cache last looked for one to close. */
+  wasUsed = false
   isRetired = false
   onUnused: (() => void) | null = null
 
@@ -25,7 +27,7 @@ export class FileCache {
   readonly #disk: Disk
   readonly #log: Logger
   #limit: number
-  /** In order of use, oldest first. */
+  /** Oldest first. A file that was used again gets a second chance at the end. */
   readonly #open = new Set<FileReference>()
 
   constructor(disk: Disk, log: Logger, limit: number) {
@@ -51,8 +53,7 @@ export class FileCache {
       return file
     }
     reference.users++
-    this.#open.delete(reference)
-    this.#open.add(reference)
+    reference.wasUsed = true
     return file
   }
 
@@ -98,7 +99,11 @@ export class FileCache {
   #closeOldest(): void {
     for (const reference of this.#open) {
       if (this.#open.size <= this.#limit) return
-      if (reference.users === 0) this.#close(reference)
+      if (reference.wasUsed) {
+        reference.wasUsed = false
+        this.#open.delete(reference)
+        this.#open.add(reference)
+      } else if (reference.users === 0) this.#close(reference)
     }
   }
 

@@ -22,6 +22,7 @@ import {
 } from '../files/file-names.ts'
 import { type DamagedRange, DEFAULT_LOG_CONFIG } from '../log-types.ts'
 import { LOG_CHECKPOINT_KIND, type LogCheckpoint } from '../partition-log/log-checkpoint.ts'
+import { replayJournal } from '../recovery/journal-replay.ts'
 import { recoverLog } from '../recovery/recovery.ts'
 import type { LeaderEpochCache } from '../segment/leader-epoch-cache.ts'
 import type { Segment } from '../segment/segment.ts'
@@ -45,7 +46,7 @@ export async function acceptLoss(env: Env, path: string): Promise<AcceptedLoss[]
     const { rows } = await readOffsets(disk, path)
     // Makes the next start check everything again.
     await unlinkIfThere(disk, `${path}/${CLEAN_SHUTDOWN}`)
-    await disk.syncDir(path)
+    await replayJournal(env, path)
     const accepted: AcceptedLoss[] = []
     for (const { name, isDirectory } of await disk.readdir(path)) {
       if (!isDirectory || parsePartitionDirectory(name) === null) continue

@@ -21,6 +21,8 @@ import type { LogState } from './log-state.ts'
 import { scanForIndexes, scanToRebuild } from './producer-files.ts'
 
 const UNKNOWN_CRC = -1
+/** The checksum of an index without entries, which needs no file. */
+const EMPTY_CRC = 0
 const MAX_REBUILDS = 10
 
 /** Writes the indexes from memory. The files are caches, and intentionally not synced. */
@@ -171,12 +173,14 @@ export async function loadAborted(state: LogState, segment: Segment): Promise<vo
 }
 
 function parseOffsetIndex(segment: Segment, bytes: Buffer | null): OffsetIndex | null {
-  if (bytes === null || !fitsCrc(bytes, segment.offsetIndexCrc)) return null
+  if (bytes === null) return segment.offsetIndexCrc === EMPTY_CRC ? new OffsetIndex() : null
+  if (!fitsCrc(bytes, segment.offsetIndexCrc)) return null
   return OffsetIndex.parse(bytes, segment.endOffset - 1 - segment.baseOffset, segment.bytes)
 }
 
 function parseTimeIndex(segment: Segment, bytes: Buffer | null): TimeIndex | null {
-  if (bytes === null || !fitsCrc(bytes, segment.timeIndexCrc)) return null
+  if (bytes === null) return segment.timeIndexCrc === EMPTY_CRC ? new TimeIndex() : null
+  if (!fitsCrc(bytes, segment.timeIndexCrc)) return null
   return TimeIndex.parse(bytes, segment.endOffset - 1 - segment.baseOffset)
 }
 

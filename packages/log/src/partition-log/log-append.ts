@@ -37,7 +37,7 @@ import { TailMemory } from './tail-memory.ts'
 
 /** Appends the whole batches in `records`. The log writes into the buffer, and keeps slices of it only for huge batches. */
 export function append(state: LogState, records: Buffer, options: AppendOptions): AppendOutcome {
-  if (state.refusal !== null) return refusedBy(state)
+  if (state.refusal !== null || state.awaitsSpace) return refusedBy(state)
   const malformed = checkHeaders(records)
   if (malformed !== null) return malformed
   const unprepared = prepare(state)
@@ -46,9 +46,11 @@ export function append(state: LogState, records: Buffer, options: AppendOptions)
   return appendAsLeader(state, records, options)
 }
 
-function refusedBy({ directoryName, refusal }: LogState): Failed {
+function refusedBy({ directoryName, refusal, awaitsSpace }: LogState): Failed {
   const reason =
-    refusal === 'disk full' ? 'cannot be appended to: its disk is full' : `is ${refusal}`
+    awaitsSpace || refusal === 'disk full'
+      ? 'cannot be appended to: its disk is full'
+      : `is ${refusal}`
   return failed('KAFKA_STORAGE_ERROR', `${directoryName} ${reason}`)
 }
 
@@ -129,7 +131,7 @@ function appendAsLeader(state: LogState, b: Buffer, options: AppendOptions): App
   }
   const lastOffset = batchLastOffset(b, 0)
   take(state, b, { at: 0, marker, nowMs: options.nowMs })
-  schedule(state)
+  state.scheduleWrite()
   return {
     kind: 'appended',
     baseOffset,
@@ -178,7 +180,7 @@ function appendReplicated(state: LogState, b: Buffer, options: AppendOptions): A
     take(state, b, { at, marker: marker === 'damaged' ? null : marker, nowMs: options.nowMs })
     at += size
   }
-  schedule(state)
+  state.scheduleWrite()
   return {
     kind: 'appended',
     baseOffset,
@@ -312,12 +314,6 @@ export function roll(state: LogState, baseOffset: number, nowMs: number): void {
     state.seals.push({ segment: closed, producers: snapshot, cutEpoch })
   }
   state.segments.push(segment)
-}
-
-function schedule(state: LogState): void {
-  if (state.isWriteScheduled || state.isWriting) return
-  state.isWriteScheduled = true
-  state.context.writes.add(state)
 }
 
 function failed(error: LogErrorName, message: string): Failed {

@@ -10,7 +10,7 @@ import type { SegmentSummary } from '../segment/segment.ts'
 import { writeIndexFiles } from './index-files.ts'
 import { writeLogCheckpoint } from './log-checkpoint.ts'
 import type { LogState } from './log-state.ts'
-import { flush } from './log-sync.ts'
+import { flush, syncSegments } from './log-sync.ts'
 import { settleWrites } from './log-truncate.ts'
 import { encodeProducers, removeStraySnapshots, writeProducers } from './producer-files.ts'
 
@@ -44,6 +44,8 @@ export async function closeLog(state: LogState): Promise<ClosedLog | null> {
       if (state.isGone || state.context.directory.failure !== null) return
       state.refusal = 'closed'
       if (!state.isCreated) return
+      // A recovery may have left a truncation unsynced, which no offset shows.
+      await syncSegments(state)
       for (const segment of state.segments) {
         if (segment === state.activeSegment) segment.appendTimeEntry()
         if (segment.hasDirtyIndexes) await writeIndexFiles(state, segment)

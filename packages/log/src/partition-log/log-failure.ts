@@ -14,6 +14,7 @@ import { afterWrite } from './log-sync.ts'
 import { rebuildActive, rebuildProducers } from './producer-files.ts'
 
 const SPACE_CHECK_MS = 250
+const DISK_FULL = 'the disk is full: refusing appends until there is space'
 
 export function handleWriteFailure(state: LogState, cause: DiskError): void {
   if (!isOutOfSpace(cause)) {
@@ -30,7 +31,7 @@ export function handleWriteFailure(state: LogState, cause: DiskError): void {
     return
   }
   const missingBytes = state.tail?.unwrittenBytes ?? 0
-  state.context.env.log.warn('the disk is full: refusing appends until there is space', {
+  state.context.env.log.warn(DISK_FULL, {
     log: state.directoryName,
     cause: cause.message,
   })
@@ -42,6 +43,24 @@ export function handleWriteFailure(state: LogState, cause: DiskError): void {
   afterWrite(state)
   const recovery = recoverFromFullDisk(state, missingBytes, dropped)
   state.context.env.log.background(recovery, `recovering ${state.directoryName} from a full disk`)
+}
+
+/**
+ * The disk is full, and some unwritten records were acknowledged through the journal. The log keeps all of
+ * them and refuses appends. Resolves when the write should be tried again.
+ */
+export async function keepUntilSpace(state: LogState, cause: DiskError): Promise<void> {
+  const { env, directory, journal } = state.context
+  env.log.warn(DISK_FULL, { log: state.directoryName, cause: cause.message })
+  state.awaitsSpace = true
+  state.listener?.onFailure({ kind: 'space', fromOffset: state.endOffset, cause })
+  const missingBytes = (state.tail?.unwrittenBytes ?? 0) + state.context.spareBytes
+  do {
+    // The journal stays, and the next start replays it.
+    if (journal.isClosing) directory.goOffline(cause)
+    else await env.clock.sleep(SPACE_CHECK_MS)
+  } while (state.hasJournaledBytes && (await env.disk.freeBytes(directory.path)) < missingBytes)
+  state.awaitsSpace = false
 }
 
 /** Truncates the log in memory to what was written. Returns the segments that are no longer in it. */
@@ -121,7 +140,7 @@ async function cutFile(state: LogState): Promise<void> {
   const active = state.activeSegment
   if (!state.isCreated) return
   const { files } = state.context
-  const reference = active.fileReference(state.directory)
+  const reference = state.fileOf(active)
   const file = files.acquire(reference)
   try {
     if (file.sizeSync() > active.writtenBytes) await file.truncate(active.writtenBytes)

@@ -7,8 +7,8 @@
 // whenever readable bytes are replaced, removed or moved, so compare it after an await.
 
 import { type BufferPool, DiskError, type Env, type FewAtOnce } from '@weir/core'
-import type { FileCache } from '../files/file-cache.ts'
-import { partitionDirectoryName } from '../files/file-names.ts'
+import { type FileCache, FileReference } from '../files/file-cache.ts'
+import { LOG_SUFFIX, partitionDirectoryName, segmentPath } from '../files/file-names.ts'
 import type { LogConfig, LogListener } from '../log-types.ts'
 import type { ProducerState } from '../producers/producer-state.ts'
 import type { SnapshotPace } from '../producers/snapshot-pace.ts'
@@ -16,9 +16,11 @@ import type { TransactionGuards } from '../producers/transaction-guards.ts'
 import type { IndexCache } from '../segment/index-cache.ts'
 import type { LeaderEpochCache } from '../segment/leader-epoch-cache.ts'
 import type { Segment } from '../segment/segment.ts'
+import type { Journal } from './journal.ts'
 import { replaceLostFiles } from './lost-files.ts'
 import type { EncodedProducers } from './producer-files.ts'
-import type { TailBudget, TailMemory } from './tail-memory.ts'
+import type { TailBudget } from './tail-budget.ts'
+import type { TailMemory } from './tail-memory.ts'
 import type { WriteScheduler } from './write-scheduler.ts'
 
 /** Shared by all logs of a data directory. */
@@ -29,6 +31,7 @@ export interface LogContext {
   readonly tailBudget: TailBudget
   readonly indexes: IndexCache
   readonly writes: WriteScheduler<LogState>
+  readonly journal: Journal
   /** Logs whose first files are being written: there may be thousands, and each needs an open file. */
   readonly beginnings: FewAtOnce
   readonly spareBytes: number
@@ -56,6 +59,13 @@ export interface SealJob {
   readonly cutEpoch: number
 }
 
+/** The number that a file of the shared journal has given to a segment. */
+export interface JournalSlot {
+  readonly serial: number
+  readonly segment: Segment
+  readonly number: number
+}
+
 export interface LogIdentity {
   readonly topic: string
   readonly topicId: string
@@ -79,7 +89,7 @@ export class LogState {
   startOffset: number
   endOffset: number
   highWatermark: number
-  /** The end of what was passed to the disk. */
+  /** The end of what the segment files have. With the shared journal, `writtenEndOffset` may be ahead. */
   diskEndOffset: number
   syncedEndOffset: number
   /** See `Log.writtenEndOffset`. */
@@ -104,6 +114,10 @@ export class LogState {
   /** The value in the snapshot, while the producer state is not loaded. */
   unloadedFirstUnstable = Number.POSITIVE_INFINITY
   tail: TailMemory | null = null
+  /** From the log's newest entry in the shared journal. */
+  journalSlot: JournalSlot | null = null
+  /** Set while records from the journal find no space in their segment. Appends are refused. */
+  awaitsSpace = false
 
   /** Whether the directory and `partition.metadata` exist durably. */
   isCreated: boolean
@@ -129,6 +143,8 @@ export class LogState {
    */
   mayHaveGaps: boolean
 
+  /** Set by a recovery that did not sync the log, until its first settings arrive. */
+  wasLeftUnsynced = false
   isWriteScheduled = false
   isWriting = false
   isSyncing = false
@@ -177,6 +193,27 @@ export class LogState {
     return partitionDirectoryName(this.topic, this.partitionIndex)
   }
 
+  fileOf(segment: Segment): FileReference {
+    segment.reference ??= new FileReference(
+      segmentPath(this.directory, segment.baseOffset) + LOG_SUFFIX,
+      'write',
+    )
+    return segment.reference
+  }
+
+  /** Whether the shared journal has records that the segment file still lacks. */
+  get hasJournaledBytes(): boolean {
+    const isOpen = !this.isGone && this.context.directory.failure === null
+    return isOpen && this.tail !== null && this.tail.journaledBytes > 0
+  }
+
+  /** Has the tail written at the end of this event loop iteration. */
+  scheduleWrite(): void {
+    if (this.isWriteScheduled || this.isWriting) return
+    this.isWriteScheduled = true
+    this.context.writes.add(this)
+  }
+
   get activeSegment(): Segment {
     return this.segments[this.segments.length - 1] as Segment
   }
@@ -213,8 +250,9 @@ export class LogState {
     if (this.epochs.truncateFromEnd(endOffset)) this.isCheckpointDurable = false
   }
 
-  /** Resolves after the next write, sync or failure. */
+  /** Resolves after the next write, sync or failure. Records in the journal move to their segment for it. */
   nextChange(): Promise<void> {
+    if (this.hasJournaledBytes) this.scheduleWrite()
     return new Promise<void>(resolve => {
       this.waiters ??= []
       this.waiters.push(resolve)

@@ -32,6 +32,24 @@ function publish(state: LogState): void {
   state.wake()
 }
 
+/** Applies the flush settings to records that a recovery has found before those settings were known. */
+export function applyFlushSettings(state: LogState): void {
+  if (!state.wasLeftUnsynced) return
+  state.wasLeftUnsynced = false
+  if (state.diskEndOffset - state.syncedEndOffset >= state.config.flushMessages) {
+    state.writtenEndOffset = Math.max(state.syncedEndOffset, state.highWatermark)
+  }
+  afterWrite(state)
+}
+
+/** The shared journal has everything below the offset. That survives the process, as a write to the segment does. */
+export function publishJournaled(state: LogState, endOffset: number): void {
+  if (endOffset <= state.writtenEndOffset || state.isGone) return
+  if (state.context.directory.failure !== null) return
+  state.writtenEndOffset = endOffset
+  state.listener?.onWritten()
+}
+
 function startTimer(state: LogState): void {
   if (state.syncTimer !== null) return
   state.syncTimer = state.context.env.clock.after(state.config.flushMs, () => {
@@ -94,7 +112,7 @@ export async function syncSegments(
     const bytes = segment.writtenBytes
     const isDue = bytes > segment.syncedBytes || segment === mustSync
     if (isDue && !segment.isDeleted) {
-      const reference = segment.fileReference(state.directory)
+      const reference = state.fileOf(segment)
       const file = state.context.files.acquire(reference)
       try {
         await file.sync()

@@ -112,6 +112,7 @@ async function whileRefusing(state: LogState, task: () => Promise<void>): Promis
  * or sync. False if the log is offline or deleted by then: a write may be running, and needs its memory.
  */
 export async function settleWrites(state: LogState): Promise<boolean> {
+  await state.context.journal.release(state)
   const isUsable = () => state.context.directory.failure === null && !state.isGone
   while (state.isWriting || state.isSyncing || (state.tail?.unwrittenBytes ?? 0) > 0) {
     if (!isUsable()) return false
@@ -200,7 +201,7 @@ async function cutSegment(state: LogState, segment: Segment, cut: Cut): Promise<
 }
 
 async function truncateFile(state: LogState, segment: Segment, bytes: number): Promise<void> {
-  const reference = segment.fileReference(state.directory)
+  const reference = state.fileOf(segment)
   const file = state.context.files.acquire(reference)
   try {
     await file.truncate(bytes)

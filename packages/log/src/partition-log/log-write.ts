@@ -3,13 +3,14 @@
 //
 // Invariants: a log has at most one running write; bytes are written in order; a short write is
 // continued; `diskEndOffset` moves only when a whole gather is in the file. If a write fails, all
-// unwritten data is dropped, and the file is truncated to its last complete write.
+// unwritten data is dropped, and the file is truncated to its last complete write. Data that was
+// acknowledged through the shared journal is never dropped.
 
-import { assert, DiskError, type DiskFile } from '@weir/core'
+import { assert, DiskError, type DiskFile, isOutOfSpace } from '@weir/core'
 import { writeFileAtomically } from '../files/checkpoint-file.ts'
 import { encodePartitionMetadata, PARTITION_METADATA } from '../files/file-names.ts'
 import { writeLogCheckpoint } from './log-checkpoint.ts'
-import { handleWriteFailure } from './log-failure.ts'
+import { handleWriteFailure, keepUntilSpace } from './log-failure.ts'
 import { sealWritten } from './log-seal.ts'
 import type { LogState } from './log-state.ts'
 import { afterWrite } from './log-sync.ts'
@@ -18,7 +19,12 @@ import type { Gather } from './tail-memory.ts'
 const MAX_WRITE_BYTES = 4 * 1024 * 1024
 const MAX_WRITE_BUFFERS = 512
 
-/** Called at the end of a turn with appends. */
+/** Resolves when the segments have the journal's records below the offset, or the log is out of service. */
+export async function untilInSegments(state: LogState, endOffset: number): Promise<void> {
+  while (state.hasJournaledBytes && state.diskEndOffset < endOffset) await state.nextChange()
+}
+
+/** Writes the unwritten part of the tail to the segment files. */
 export function writePending(state: LogState): void {
   state.isWriteScheduled = false
   if (state.isWriting || state.isGone) return
@@ -44,6 +50,8 @@ async function prepareDirectory(state: LogState): Promise<void> {
 
 async function writeFirstFiles(state: LogState): Promise<void> {
   const { disk } = state.context.env
+  // An offline directory may still have a deleted log with this name, whose records must not become ours.
+  if (state.context.directory.failure !== null) return
   if (!state.isCreated) {
     await disk.mkdir(state.directory)
     const metadata = encodePartitionMetadata(state.topicId)
@@ -98,7 +106,7 @@ function writeLoop(state: LogState): void {
 
 /** Null if the write completed at once. */
 function writeGather(state: LogState, gather: Gather): Promise<void> | null {
-  const reference = gather.segment.fileReference(state.directory)
+  const reference = state.fileOf(gather.segment)
   const { files } = state.context
   const file = files.acquire(reference)
   let result: number | Promise<number>
@@ -162,6 +170,8 @@ function rest(buffers: readonly Buffer[], skip: number): Buffer[] {
 }
 
 function fail(state: LogState, error: unknown): void {
-  if (error instanceof DiskError) handleWriteFailure(state, error)
-  else throw error
+  if (!(error instanceof DiskError)) throw error
+  if (state.hasJournaledBytes && isOutOfSpace(error))
+    startAsync(state, keepUntilSpace(state, error))
+  else handleWriteFailure(state, error)
 }

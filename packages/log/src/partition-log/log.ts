@@ -21,7 +21,7 @@ import { TransactionGuards } from '../producers/transaction-guards.ts'
 import { append } from './log-append.ts'
 import { read } from './log-read.ts'
 import type { LogState } from './log-state.ts'
-import { flush } from './log-sync.ts'
+import { applyFlushSettings, flush } from './log-sync.ts'
 import { offsetForTimestamp, offsetOfMaxTimestamp } from './log-timestamps.ts'
 import { advanceLogStartOffset, truncateFullyAndStartAt, truncateTo } from './log-truncate.ts'
 import { windowBefore } from './log-window.ts'
@@ -208,7 +208,7 @@ export class Log {
 
   /** Whether the last append failed for lack of space. Appends are refused until there is some. */
   get isFull(): boolean {
-    return this.#state.refusal === 'disk full'
+    return this.#state.awaitsSpace || this.#state.refusal === 'disk full'
   }
 
   /**
@@ -274,5 +274,6 @@ export class Log {
 
   updateConfig(config: LogConfig): void {
     this.#state.config = config
+    applyFlushSettings(this.#state)
   }
 }

@@ -9,7 +9,7 @@ import { Segment } from '../segment/segment.ts'
 import { Log } from './log.ts'
 import { type LogContext, LogState } from './log-state.ts'
 import { decodeProducers, type EncodedProducers } from './producer-files.ts'
-import { TailBudget } from './tail-memory.ts'
+import { TailBudget } from './tail-budget.ts'
 
 /** The producers as they were when a segment was closed, in the form of their files. */
 export interface ProducersAtOffset {

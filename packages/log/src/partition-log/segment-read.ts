@@ -329,7 +329,7 @@ async function readAt(
 ): Promise<BytesRead> {
   if (segment.isDeleted || state.isGone) return { length: -1, isSettled: false }
   const { clock } = state.context.env
-  const reference = segment.fileReference(state.directory)
+  const reference = state.fileOf(segment)
   const file = state.context.files.acquire(reference)
   try {
     const startedMs = clock.monotonicMs()

@@ -2,7 +2,8 @@ import { SimRandom } from '@weir/core/sim'
 import t from 'tap'
 import type { Segment } from '../segment/segment.ts'
 import { append, batch, openWorld, readAll, settle } from '../testing/test-kit.ts'
-import { TailBudget, TailMemory } from './tail-memory.ts'
+import { TailBudget } from './tail-budget.ts'
+import { TailMemory } from './tail-memory.ts'
 
 const BUDGET = 300_000
 

@@ -1,27 +1,22 @@
 // The newest bytes of a log in memory: unwritten ones, and written ones that are kept for readers.
-// All logs share one limit.
+// All logs share one limit (tail-budget.ts).
 //
 // Batches are copied into blocks, since the memory of their request is reused; only huge ones stay in
 // their frame. Invariants: chunks are in offset order and have whole batches; within a segment they
-// are contiguous in the file; only written chunks are dropped; a block is reused after it was
-// dropped and has no readers; the limit counts allocated bytes, not used ones.
+// are contiguous in the file; only chunks that are in the segment file are dropped.
 
-import { assert, BufferPool } from '@weir/core'
+import { assert } from '@weir/core'
 import { batchBaseOffset, batchLastOffset, batchSizeInBytes } from '@weir/protocol'
 import type { Segment } from '../segment/segment.ts'
+import { SMALLEST_BLOCK_BYTES, type TailBudget } from './tail-budget.ts'
 
 /**
  * The log keeps batches from this size on as slices of the memory that it was given, which must not
  * be reused. For smaller ones, reused blocks take half the CPU time of new memory.
  */
 export const HUGE_BATCH_BYTES = 4 * 1024 * 1024
-const SMALLEST_BLOCK_BYTES = 4 * 1024
-/** A batch that is larger than this has a block of its own. */
-const COMMON_BLOCK_BYTES = 256 * 1024
 /** The position of a batch is recorded at this interval, so that searches are short. */
-const MARK_BYTES = 4 * 1024
-/** This fraction of the limit (one in four) may be held by free blocks. */
-const FREE_SHARE = 4
+const MARK_BYTES = 8 * 1024
 
 export class TailChunk {
   readonly owner: TailMemory
@@ -29,6 +24,7 @@ export class TailChunk {
   /** The position of `buffer[0]` in the segment file. */
   readonly position: number
   readonly buffer: Buffer
+  readonly capacity: number
   readonly isBlock: boolean
   readonly baseOffset: number
   /** Exclusive. */
@@ -38,6 +34,11 @@ export class TailChunk {
   /** Readers that currently use slices of it. */
   users = 0
   isDropped = false
+  /** The neighbours in the list of `TailBudget`. */
+  older: TailChunk | null = null
+  newer: TailChunk | null = null
+  /** The position of the last marked batch. */
+  markedAt = 0
   /** Null while the chunk is short enough to be searched from its start. */
   marks: { readonly offsets: number[]; readonly positions: number[] } | null = null
 
@@ -46,6 +47,7 @@ export class TailChunk {
     this.segment = segment
     this.position = position
     this.buffer = source.buffer
+    this.capacity = source.buffer.length
     this.isBlock = source.isBlock
     this.baseOffset = source.baseOffset
     this.endOffset = source.baseOffset
@@ -56,63 +58,6 @@ interface ChunkSource {
   readonly buffer: Buffer
   readonly isBlock: boolean
   readonly baseOffset: number
-}
-
-/** The shared limit for the tails of all logs of a node. */
-export class TailBudget {
-  readonly #limitBytes: number
-  readonly #maxUsedBytes: number
-  /** In order of creation; the oldest are dropped first. */
-  readonly #chunks = new Set<TailChunk>()
-  readonly #freeBlocks: BufferPool
-  #usedBytes = 0
-
-  constructor(limitBytes: number) {
-    this.#limitBytes = limitBytes
-    this.#maxUsedBytes = limitBytes * (1 - 1 / FREE_SHARE)
-    this.#freeBlocks = new BufferPool(limitBytes / FREE_SHARE)
-  }
-
-  /** The bytes of all tails and of free blocks. */
-  get usedBytes(): number {
-    return this.#usedBytes + this.#freeBlocks.freeBytes
-  }
-
-  /** `bytes` is a power of two. */
-  takeBlock(bytes: number): Buffer {
-    return bytes < COMMON_BLOCK_BYTES
-      ? Buffer.allocUnsafeSlow(bytes)
-      : this.#freeBlocks.acquire(bytes)
-  }
-
-  add(chunk: TailChunk): void {
-    this.#chunks.add(chunk)
-    this.#usedBytes += chunk.buffer.length
-  }
-
-  /** Drops the oldest written chunks until the rest fits. */
-  trim(): void {
-    if (this.#usedBytes <= this.#maxUsedBytes) return
-    this.#freeBlocks.shrink(Math.max(0, this.#limitBytes - this.#usedBytes))
-    for (const chunk of this.#chunks) {
-      if (this.#usedBytes <= this.#maxUsedBytes) return
-      // Dropping in order of creation never leaves a gap in a log, since it stops at unwritten
-      // data.
-      chunk.owner.dropWrittenUpTo(chunk)
-    }
-  }
-
-  remove(chunk: TailChunk): void {
-    if (!this.#chunks.delete(chunk)) return
-    this.#usedBytes -= chunk.buffer.length
-    chunk.isDropped = true
-    if (chunk.users === 0) this.recycle(chunk)
-  }
-
-  recycle(chunk: TailChunk): void {
-    if (!chunk.isBlock || chunk.buffer.length < COMMON_BLOCK_BYTES) return
-    this.#freeBlocks.release(chunk.buffer)
-  }
 }
 
 /** The data for one gather write: consecutive bytes of one segment. */
@@ -132,6 +77,10 @@ export class TailMemory {
   #writeIndex = 0
   #writeAt = 0
   #unwrittenBytes = 0
+  /** The first ones of the unwritten bytes, which the shared journal has. */
+  #journaledBytes = 0
+  /** The last of the chunks. */
+  #last: TailChunk | null = null
   #nextBlockBytes = SMALLEST_BLOCK_BYTES
 
   constructor(budget: TailBudget) {
@@ -140,6 +89,15 @@ export class TailMemory {
 
   get unwrittenBytes(): number {
     return this.#unwrittenBytes
+  }
+
+  get journaledBytes(): number {
+    return this.#journaledBytes
+  }
+
+  /** The bytes that neither the segment file nor the journal has. */
+  get newBytes(): number {
+    return this.#unwrittenBytes - this.#journaledBytes
   }
 
   get isEmpty(): boolean {
@@ -152,7 +110,7 @@ export class TailMemory {
   }
 
   /**
-   * Adds the whole batches in `b[at, at + bytes)`, which belong at `position` in the segment's
+   * Adds the batch in `b[at, at + bytes)`, which belongs at `position` in the segment's
    * file.
    */
   append(segment: Segment, position: number, b: Buffer, at: number, bytes: number): void {
@@ -161,24 +119,31 @@ export class TailMemory {
       ? this.#frameChunk(segment, position, b, at, bytes)
       : this.#blockChunk(segment, position, b, at, bytes)
     const start = chunk.end
-    if (chunk.isBlock) b.copy(chunk.buffer, start, at, at + bytes)
+    if (chunk.isBlock) chunk.buffer.set(bytes === b.length ? b : b.subarray(at, at + bytes), start)
     chunk.end = start + bytes
     this.#unwrittenBytes += bytes
-    for (let walk = start; walk < chunk.end; walk += batchSizeInBytes(chunk.buffer, walk)) {
-      this.#mark(chunk, walk)
+    chunk.endOffset = batchLastOffset(b, at) + 1
+    if (start - chunk.markedAt >= MARK_BYTES) {
+      chunk.markedAt = start
+      chunk.marks ??= { offsets: [], positions: [] }
+      chunk.marks.offsets.push(batchBaseOffset(b, at))
+      chunk.marks.positions.push(start)
     }
     this.#budget.trim()
   }
 
-  #mark(chunk: TailChunk, at: number): void {
-    const { marks } = chunk
-    const last = marks === null ? 0 : (marks.positions[marks.positions.length - 1] ?? 0)
-    if (at - last >= MARK_BYTES) {
-      chunk.marks ??= { offsets: [], positions: [] }
-      chunk.marks.offsets.push(batchBaseOffset(chunk.buffer, at))
-      chunk.marks.positions.push(at)
+  /** Copies the new bytes to `target`, and counts them as being in the journal. */
+  journalTo(target: Buffer, at: number): void {
+    let rest = this.newBytes
+    this.#journaledBytes += rest
+    let chunk = this.#last as TailChunk
+    for (let back = 2; ; back++) {
+      const bytes = Math.min(rest, chunk.end)
+      rest -= bytes
+      chunk.buffer.copy(target, at + rest, chunk.end - bytes, chunk.end)
+      if (rest === 0) return
+      chunk = this.#chunks.at(-back) as TailChunk
     }
-    chunk.endOffset = batchLastOffset(chunk.buffer, at) + 1
   }
 
   #frameChunk(segment: Segment, position: number, b: Buffer, at: number, bytes: number): TailChunk {
@@ -193,18 +158,18 @@ export class TailMemory {
   }
 
   #blockChunk(segment: Segment, position: number, b: Buffer, at: number, bytes: number): TailChunk {
-    const last = this.#chunks[this.#chunks.length - 1]
+    const last = this.#last
     if (
       last?.isBlock === true &&
       last.segment === segment &&
       last.position + last.end === position &&
-      last.end + bytes <= last.buffer.length
+      last.end + bytes <= last.capacity
     ) {
       return last
     }
     while (this.#nextBlockBytes < bytes) this.#nextBlockBytes *= 2
     const buffer = this.#budget.takeBlock(this.#nextBlockBytes)
-    this.#nextBlockBytes = Math.min(COMMON_BLOCK_BYTES, this.#nextBlockBytes * 2)
+    this.#nextBlockBytes = Math.min(this.#budget.usualBlockBytes, this.#nextBlockBytes * 2)
     return this.#add(segment, position, {
       buffer,
       isBlock: true,
@@ -214,7 +179,9 @@ export class TailMemory {
 
   #add(segment: Segment, position: number, source: ChunkSource): TailChunk {
     const chunk = new TailChunk(this, segment, position, source)
+    if (this.#last === null) this.#budget.tailCount++
     this.#chunks.push(chunk)
+    this.#last = chunk
     this.#budget.add(chunk)
     return chunk
   }
@@ -251,6 +218,7 @@ export class TailMemory {
   markWritten(bytes: number): void {
     assert(bytes <= this.#unwrittenBytes, 'more bytes written than appended')
     this.#unwrittenBytes -= bytes
+    this.#journaledBytes = Math.max(0, this.#journaledBytes - bytes)
     let rest = bytes
     while (rest > 0) {
       const chunk = this.#chunks[this.#writeIndex]
@@ -284,7 +252,7 @@ export class TailMemory {
       this.#writeIndex = 0
       this.#writeAt = 0
     }
-    if (this.#chunks.length === 0) this.#nextBlockBytes = SMALLEST_BLOCK_BYTES
+    if (this.#chunks.length === 0) this.clear()
   }
 
   /** Drops chunks that end at or below the offset, because their bytes were replaced or removed. */
@@ -305,7 +273,10 @@ export class TailMemory {
   /** Drops everything, written or not: after a truncation or failed write, or at the end. */
   clear(): void {
     for (const chunk of this.#chunks) this.#budget.remove(chunk)
+    if (this.#last !== null) this.#budget.tailCount--
     this.#chunks.length = 0
+    this.#last = null
+    this.#journaledBytes = 0
     this.#writeIndex = 0
     this.#writeAt = 0
     this.#unwrittenBytes = 0

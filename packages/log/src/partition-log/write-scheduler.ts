@@ -6,15 +6,15 @@ import type { Clock } from '@weir/core'
 
 export class WriteScheduler<T> {
   readonly #clock: Clock
-  readonly #write: (log: T) => void
+  readonly #write: (logs: readonly T[]) => void
   #waiting: T[] = []
 
-  constructor(clock: Clock, write: (log: T) => void) {
+  constructor(clock: Clock, write: (logs: readonly T[]) => void) {
     this.#clock = clock
     this.#write = write
   }
 
-  /** Calls `write` for the log once at the end of this turn. It must not throw. */
+  /** Passes the log to `write` at the end of this turn. It must not throw. */
   add(log: T): void {
     this.#waiting.push(log)
     if (this.#waiting.length === 1) this.#clock.soon(() => this.#run())
@@ -23,6 +23,6 @@ export class WriteScheduler<T> {
   #run(): void {
     const waiting = this.#waiting
     this.#waiting = []
-    for (const log of waiting) this.#write(log)
+    this.#write(waiting)
   }
 }

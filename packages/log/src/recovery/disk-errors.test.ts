@@ -1,4 +1,5 @@
 import t from 'tap'
+import { LogManager } from '../store/log-manager.ts'
 import {
   append,
   batch,
@@ -371,5 +372,26 @@ t.test(
     }
     const entries = await world.sim.complete(world.env.disk.readdir('/data/events-0'))
     t.notOk(entries.some(({ name }) => name.endsWith('.start')))
+  },
+)
+
+t.test(
+  'a new topic does not inherit the records of one whose deletion met a failed disk',
+  async t => {
+    const newId = 'b3RoZXItdG9waWMtaWQtMQ'
+    for (let events = 0; events < 6; events++) {
+      const world = await openWorld({ flushMessages: 1 }, { instantDisk: false })
+      await produce(world, new Map(), 3)
+      world.sim.disk('one').fail('sync', 1, 'EIO')
+      append(world.log, batch())
+      const { eventCount } = world.sim
+      await world.sim.run(() => world.sim.eventCount >= eventCount + events)
+      void world.manager.deleteLog('events', 0)
+      append(world.manager.getOrCreate('events', newId, 0, world.config), batch())
+      await world.sim.run({ forMs: 1000 })
+      world.sim.kill('one')
+      const manager = await world.sim.complete(LogManager.open(world.sim.env('one'), world.options))
+      t.ok(manager.getOrCreate('events', newId, 0, world.config).logEndOffset <= 1)
+    }
   },
 )

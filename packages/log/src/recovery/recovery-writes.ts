@@ -4,7 +4,7 @@
 
 import type { Disk, DiskFile, Env } from '@weir/core'
 import { crc32c } from '@weir/protocol'
-import { unlessDiskIsFull, writeCacheFile, writeFully } from '../files/checkpoint-file.ts'
+import { unlessDiskIsFull, writeFully } from '../files/checkpoint-file.ts'
 import { readFully, unlinkIfThere } from '../files/disk-reads.ts'
 import {
   INDEX_SUFFIX,
@@ -36,6 +36,7 @@ export async function writeIndexes(
   place: RecoveryPlace,
   segment: Segment,
   scanned: ScanOutput,
+  isActive: boolean,
 ): Promise<void> {
   const offsetIndex = Buffer.from(scanned.offsetIndex)
   const timeIndex = Buffer.from(scanned.timeIndex)
@@ -43,13 +44,21 @@ export async function writeIndexes(
   segment.offsetIndexCrc = crc32c(offsetIndex)
   segment.timeIndexCrc = crc32c(timeIndex)
   segment.transactionIndexCrc = aborted.length === 0 ? NONE_CRC : crc32c(aborted)
+  const hasFiles = [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX].some(suffix =>
+    isThere(place, { segment, suffix }),
+  )
+  if (isActive && !hasFiles && offsetIndex.length + aborted.length === 0) {
+    // The segment is too small for any entry, and empty indexes need no files.
+    segment.timeIndexCrc = segment.offsetIndexCrc
+    return
+  }
   const files = async () => {
     const known = await knownBytes(place, { segment, suffix: TIME_INDEX_SUFFIX })
     // The last entry is only added when a segment is closed; one that was being written lacks it.
-    const isOpen = known?.equals(timeIndex.subarray(0, -TIME_ENTRY_BYTES)) === true
-    if (isOpen) segment.timeIndexCrc = crc32c(known)
+    const open = timeIndex.subarray(0, -TIME_ENTRY_BYTES)
+    if (known?.equals(open) === true) segment.timeIndexCrc = crc32c(known)
     else if (known?.equals(timeIndex) !== true) {
-      await writeCacheFile(disk, pathOf(place, { segment, suffix: TIME_INDEX_SUFFIX }), timeIndex)
+      await writeIndex(disk, pathOf(place, { segment, suffix: TIME_INDEX_SUFFIX }), timeIndex)
     }
     await writeIfOther(disk, place, { segment, suffix: INDEX_SUFFIX }, offsetIndex)
     const file = { segment, suffix: TRANSACTION_INDEX_SUFFIX }
@@ -76,7 +85,18 @@ async function writeIfOther(
   bytes: Buffer,
 ): Promise<void> {
   const known = await knownBytes(place, file)
-  if (known?.equals(bytes) !== true) await writeCacheFile(disk, pathOf(place, file), bytes)
+  if (known?.equals(bytes) !== true) await writeIndex(disk, pathOf(place, file), bytes)
+}
+
+/** Like `writeCacheFile` without the thread pool, which costs more than the calls while nobody is served. */
+async function writeIndex(disk: Disk, path: string, bytes: Buffer): Promise<void> {
+  const file = disk.openSync(path, 'write')
+  try {
+    file.truncateSync(0)
+    await writeFully(file, bytes, 0)
+  } finally {
+    file.closeSync()
+  }
 }
 
 function pathOf({ directory }: RecoveryPlace, { segment, suffix }: IndexFile): string {

@@ -19,7 +19,6 @@ import {
   TRANSACTION_INDEX_SUFFIX,
 } from '../files/file-names.ts'
 import { QuickReads } from '../files/quick-reads.ts'
-import type { DamagedRange, LogConfig } from '../log-types.ts'
 import { type LogCheckpoint, readLogCheckpoint } from '../partition-log/log-checkpoint.ts'
 import { damageOf } from '../partition-log/log-damage.ts'
 import {
@@ -38,52 +37,8 @@ import {
   scanWithCare,
 } from '../segment/segment-scan.ts'
 import { finishInterrupted } from './recovery-files.ts'
+import type { KnownOffsets, RecoveredLog, RecoveryRequest } from './recovery-types.ts'
 import { syncSegment, truncateSegment, writeIndexes } from './recovery-writes.ts'
-
-/** What the checkpoint of the data directory knows about the log. */
-export interface KnownOffsets {
-  readonly recoveryPoint: number
-  readonly startOffset: number
-  readonly highWatermark: number
-}
-
-export interface RecoveryRequest {
-  readonly directory: string
-  readonly config: LogConfig
-  /** Returns what the checkpoint of the data directory knows, for the topic id that was found. */
-  readonly knownFor: (topicId: string | null) => KnownOffsets | null
-  /** False to only report what would be done (weir doctor). */
-  readonly mayWrite: boolean
-  /** Whether to scan segments that a checkpoint confirms, too. */
-  readonly mustScanAll?: boolean
-  /** Whether the disk had an error in the last run. */
-  readonly mustRewrite?: boolean
-  /** Shared by the recoveries on one disk. */
-  readonly quick?: QuickReads
-}
-
-export interface RecoveredLog {
-  /** Null if neither the checkpoint nor `partition.metadata` has it. */
-  readonly topicId: string | null
-  /** False if `partition.metadata` is missing, damaged or different. */
-  readonly isMetadataRight: boolean
-  readonly segments: Segment[]
-  readonly startOffset: number
-  /** The offsets of the `.start` files. */
-  readonly startMarks: readonly number[]
-  readonly endOffset: number
-  readonly highWatermark: number
-  readonly epochs: LeaderEpochCache
-  readonly producers: ProducerState
-  readonly firstDirtyOffset: number
-  readonly mayHaveGaps: boolean
-  readonly damage: readonly DamagedRange[]
-  /** What was done, or would be done, in words for a log line. */
-  readonly actions: readonly string[]
-  readonly scannedBytes: number
-  /** The checkpoint on disk; null if it is missing or damaged. */
-  readonly checkpoint: LogCheckpoint | null
-}
 
 export async function recoverLog(env: Env, request: RecoveryRequest): Promise<RecoveredLog> {
   return await new LogRecovery(env, request).run()
@@ -104,6 +59,7 @@ class LogRecovery {
   #names: readonly string[] = []
   #checkpoint: LogCheckpoint | null = null
   #scannedBytes = 0
+  #unsyncedFromOffset: number | null = null
 
   constructor(env: Env, request: RecoveryRequest) {
     this.#env = env
@@ -176,6 +132,7 @@ class LogRecovery {
       startMarks,
       endOffset,
       highWatermark: Math.min(Math.max(knownHighWatermark, begin), endOffset),
+      unsyncedFromOffset: this.#unsyncedFromOffset,
       epochs,
       producers: walk.producers,
       firstDirtyOffset: Math.min(this.#checkpoint?.firstDirtyOffset ?? begin, endOffset),
@@ -325,7 +282,16 @@ class LogRecovery {
         if (this.#request.mayWrite) await truncateSegment(this.#disk, place, segment)
       }
       if (scanned === undefined || !this.#request.mayWrite) continue
-      await writeIndexes(this.#env, place, segment, scanned)
+      await writeIndexes(this.#env, place, segment, scanned, isLast)
+      if (
+        isLast &&
+        this.#mayStayUnsynced(walk) &&
+        segment.endOffset >= startOffset &&
+        segment.bytes > 0
+      ) {
+        this.#unsyncedFromOffset = Math.max(segment.baseOffset, recoveryPoint)
+        continue
+      }
       // Everything that was found becomes durable, since it may be below the next recovery point.
       await syncSegment(this.#env, place, segment, this.#request.mustRewrite === true)
     }
@@ -336,6 +302,13 @@ class LogRecovery {
       segments.push(this.#newSegment(last.endOffset))
     }
     return { endOffset: last.endOffset }
+  }
+
+  /** Only the active segment was scanned, and nothing had to be repaired. */
+  #mayStayUnsynced({ walked }: WalkResult): boolean {
+    const { mayStayUnsynced, mustRewrite } = this.#request
+    const isIntact = this.#actions.length === 0 && walked[0]?.scanned.damage.length === 0
+    return mayStayUnsynced === true && mustRewrite !== true && isIntact && walked.length === 1
   }
 
   /** Removes segments after the last valid batch, unless synced data is missing. */

@@ -99,7 +99,8 @@ export function scanBytes(bytes: Buffer, input: ScanInput): ScanOutput {
       bytes.copy(target, targetOffset, position, position + length),
   }
   // The scan changes the producer state, and another scan may need the original.
-  const producers = structuredClone(input.producers)
+  const hasProducers = input.producers.entries.length + input.producers.undecided.length > 0
+  const producers = hasProducers ? structuredClone(input.producers) : input.producers
   return new SegmentScan(new SegmentWindow(source, bytes.length), { ...input, producers }).run()
 }
 
@@ -172,8 +173,8 @@ class SegmentScan {
       firstTimestamp: segment.firstTimestamp,
       epochs: this.#epochs.entries(),
       damage: this.#damage,
-      offsetIndex: Uint8Array.from(segment.offsetIndex?.bytes() ?? []),
-      timeIndex: Uint8Array.from(segment.timeIndex?.bytes() ?? []),
+      offsetIndex: new Uint8Array(segment.offsetIndex?.bytes() ?? []),
+      timeIndex: new Uint8Array(segment.timeIndex?.bytes() ?? []),
       aborted: this.#aborted,
       producers: this.#producers.data(),
     }

@@ -33,7 +33,7 @@ export class SegmentWindow {
     this.#file = file
     this.fileBytes = fileBytes
     const windowBytes = Math.max(1, Math.min(WINDOW_BYTES, fileBytes))
-    this.buffer = Buffer.allocUnsafeSlow(windowBytes)
+    this.buffer = Buffer.allocUnsafe(windowBytes)
     this.#scratch = this.buffer
   }
 

@@ -4,8 +4,7 @@
 // Invariants: bytes >= writtenBytes >= syncedBytes; batches end at `endOffset` (exclusive); an
 // index in memory is complete for all `bytes`, or null; only the last segment of a log changes.
 
-import { FileReference } from '../files/file-cache.ts'
-import { LOG_SUFFIX, segmentPath } from '../files/file-names.ts'
+import type { FileReference } from '../files/file-cache.ts'
 import type { DamagedRange } from '../log-types.ts'
 import type { AbortedEntry } from '../producers/transaction-index.ts'
 import { OffsetIndex, TimeIndex } from './sparse-index.ts'
@@ -115,14 +114,6 @@ export class Segment {
     this.offsetIndex = new OffsetIndex()
     this.timeIndex = new TimeIndex()
     this.aborted = []
-  }
-
-  fileReference(directory: string): FileReference {
-    this.reference ??= new FileReference(
-      segmentPath(directory, this.baseOffset) + LOG_SUFFIX,
-      'write',
-    )
-    return this.reference
   }
 
   /** The newest timestamp, from which retention by time counts. */

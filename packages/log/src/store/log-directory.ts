@@ -15,7 +15,7 @@ import { CLEAN_SHUTDOWN, DISK_FAILED } from '../files/file-names.ts'
 import type { Log } from '../partition-log/log.ts'
 import type { ClosedLog } from '../partition-log/log-close.ts'
 import type { DataDirectory, LogState } from '../partition-log/log-state.ts'
-import type { KnownOffsets } from '../recovery/recovery.ts'
+import type { KnownOffsets } from '../recovery/recovery-types.ts'
 import {
   knownOffsets,
   type OffsetsRow,

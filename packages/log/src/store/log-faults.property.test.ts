@@ -76,6 +76,7 @@ class Life {
   /** What the last check has read. */
   #found = new Map<number, string | null>()
   #hasFailed = false
+  #hasLostPower = false
 
   constructor(world: World) {
     this.#world = world
@@ -310,8 +311,9 @@ class Life {
   }
 
   broken(n: number): void {
-    this.#hasFailed = true
-    this.#world.sim.disk('one').fail(n % 2 === 0 ? 'write' : 'sync', 1 + (n % 7), 'EIO')
+    this.#hasFailed = this.#world.config.flushMessages === 1
+    const call = n % 2 === 0 || !this.#hasFailed ? 'write' : 'sync'
+    this.#world.sim.disk('one').fail(call, 1 + (n % 7), 'EIO')
   }
 
   read(n: number): void {
@@ -328,8 +330,18 @@ class Life {
     this.#wait(check(), 'read')
   }
 
-  crash(): Promise<void> {
-    return this.#restart(() => this.#world.sim.crash('one'))
+  async crash(): Promise<void> {
+    const { sim, config } = this.#world
+    if (config.flushMessages > 1) {
+      // Only what was synced survives. Files of the journal may come back, and must do no harm.
+      sim.disk('one').heal()
+      await this.#settle()
+      if (this.#log.isOffline) return await this.#restart(() => sim.kill('one'))
+      await sim.complete(this.#log.flush(), PATIENCE_MS)
+    }
+    this.#hasLostPower = true
+    await this.#restart(() => sim.crash('one'))
+    this.#hasLostPower = false
   }
 
   kill(): Promise<void> {
@@ -378,6 +390,8 @@ class Life {
   async #check(when: string): Promise<void> {
     const log = this.#log
     const { seen, damaged } = await readAll(this.#world)
+    // A power loss may keep a later write without an earlier one. Neither was acknowledged.
+    fc.pre(damaged.length === 0 || (damaged[0] as number) < this.#ackedEnd || !this.#hasLostPower)
     if (damaged.length > 0) throw new Error(`${when}: ${damaged} are damaged`)
     // A log without any record has no file that could tell where it begins.
     const hasRecords = [...this.#values.keys()].some(offset => offset < this.#ackedEnd)
@@ -414,4 +428,30 @@ t.test('nothing acknowledged is lost, and nothing hangs, whatever happens to a l
   })
   await assertAsyncProperty(property, { numRuns: 30 })
   t.pass()
+})
+
+t.test('the same holds for a log that is acknowledged through the shared journal', async t => {
+  const busyOp = fc.oneof(
+    op,
+    fc.record({ kind: fc.constant<Kind>('lead'), n: fc.nat(60), events: fc.nat(9) }),
+  )
+  const ops = fc.array(busyOp, { minLength: 20, maxLength: 100, size: 'max' })
+  let replays = 0
+  const property = fc.asyncProperty(fc.nat(1_000_000), ops, async (seed, ops) => {
+    const manager = {
+      directories: DIRECTORIES,
+      tailBudgetBytes: 30_000,
+      checkpointMs: 40,
+      journalFromLogs: 1,
+      mayStayUnsynced: true,
+    }
+    const config = { ...CONFIG, flushMessages: Number.POSITIVE_INFINITY, segmentBytes: 2500 }
+    const world = await openWorld(config, { seed, instantDisk: false, manager })
+    await new Life(world).run(ops)
+    replays += world.sim.logs.filter(
+      ({ message, fields }) => /journal/.test(message) && fields.bytes !== 0,
+    ).length
+  })
+  await assertAsyncProperty(property, { numRuns: 60 })
+  t.ok(replays > 0, `${replays} replays`)
 })

@@ -8,11 +8,12 @@ import { BufferPool, type Env, errorMessage, FewAtOnce, OperatorError } from '@w
 import { FileCache } from '../files/file-cache.ts'
 import { partitionDirectoryName } from '../files/file-names.ts'
 import type { LogConfig } from '../log-types.ts'
+import { Journal } from '../partition-log/journal.ts'
 import { Log } from '../partition-log/log.ts'
 import { type ClosedLog, closeLog } from '../partition-log/log-close.ts'
 import { type LogContext, type LogIdentity, LogState } from '../partition-log/log-state.ts'
 import { writePending } from '../partition-log/log-write.ts'
-import { TailBudget } from '../partition-log/tail-memory.ts'
+import { TailBudget } from '../partition-log/tail-budget.ts'
 import { WriteScheduler } from '../partition-log/write-scheduler.ts'
 import { IndexCache } from '../segment/index-cache.ts'
 import { LeaderEpochCache } from '../segment/leader-epoch-cache.ts'
@@ -32,8 +33,12 @@ export interface LogManagerOptions {
   readonly defaultConfig: LogConfig
   /** Settings of logs found at the start, by topic. */
   readonly configOf?: (topic: string) => LogConfig
+  /** Whether a recovery may leave intact logs unsynced until `getOrCreate` gives them their settings. */
+  readonly mayStayUnsynced?: boolean
   /** Memory for the tails of all logs together. Default 64 MiB. */
   readonly tailBudgetBytes?: number
+  /** How many logs must get appends in one event loop iteration to share a journal. Default: never. */
+  readonly journalFromLogs?: number
   /** The maximum number of open files. Default 4096. */
   readonly openFileLimit?: number
   /** Memory for the indexes of closed segments. Default 32 MiB. */
@@ -124,7 +129,7 @@ export class LogManager {
     this.#files = files
     const readBuffers = new BufferPool(options.readPoolBytes ?? 16 * MIB)
     const indexes = new IndexCache(options.indexCacheBytes ?? 32 * MIB)
-    const writes = new WriteScheduler<LogState>(this.#env.clock, writePending)
+    const writes = new WriteScheduler<LogState>(this.#env.clock, logs => this.#write(logs))
     const beginnings = new FewAtOnce(MAX_BEGINNINGS)
     for (const path of options.directories) {
       const directory = new LogDirectory(this.#env, path, (_, cause) => {
@@ -135,7 +140,8 @@ export class LogManager {
       const { spareBytes = SPARE_BYTES } = options
       const shared = { files, readBuffers, indexes, writes, beginnings, later, spareBytes }
       const tailBudget = this.#tailBudget
-      this.#contexts.set(directory, { env: this.#env, directory, tailBudget, ...shared })
+      const journal = new Journal(this.#env, directory, tailBudget)
+      this.#contexts.set(directory, { env: this.#env, directory, tailBudget, journal, ...shared })
     }
     for (const directory of this.#directories) await this.#openDirectory(directory)
     this.#twins = await this.#moves.resolveTwins()
@@ -147,12 +153,22 @@ export class LogManager {
     )
   }
 
+  #write(logs: readonly LogState[]): void {
+    const areMany = logs.length >= (this.#options.journalFromLogs ?? Number.POSITIVE_INFINITY)
+    for (const state of logs) {
+      if (!areMany || !state.context.journal.offer(state)) writePending(state)
+    }
+    if (areMany) for (const { journal } of this.#contexts.values()) journal.write()
+  }
+
   async #openDirectory(directory: LogDirectory): Promise<void> {
     const configOf = this.#options.configOf ?? (() => this.#options.defaultConfig)
     try {
       const clean = await directory.open()
       const context = this.#contexts.get(directory)
-      if (context !== undefined) await openLogs(context, directory, clean, { configOf })
+      const { mayStayUnsynced = false } = this.#options
+      if (context !== undefined)
+        await openLogs(context, directory, clean, { configOf, mayStayUnsynced })
     } catch (error) {
       if (isLocked(error)) {
         await this.#abandon()
@@ -333,7 +349,10 @@ export class LogManager {
     )
     this.#background.every(
       () => checkpointMs,
-      () => this.#maintenance.writeCheckpoints(),
+      async () => {
+        this.#tailBudget.freeUnusedBlocks()
+        await this.#maintenance.writeCheckpoints()
+      },
       'checkpoints',
     )
     const backoffMs = () => this.#options.cleanerBackoffMs ?? 15_000
@@ -357,6 +376,7 @@ export class LogManager {
   async close(brokerEpoch: number = NO_BROKER_EPOCH): Promise<void> {
     if (this.#isClosed) return
     this.#isClosed = true
+    for (const { journal } of this.#contexts.values()) journal.isClosing = true
     this.#maintenance.stop()
     this.#moves.stop()
     this.#background.stop()
@@ -370,6 +390,7 @@ export class LogManager {
           if (log !== null) closed.push(log)
         }),
       )
+      await this.#contexts.get(directory)?.journal.close()
       const isComplete = directory.failure === null && isAllClosed(directory)
       await this.#maintenance.guard(directory, () =>
         directory.close(isComplete ? closed : null, brokerEpoch),

@@ -14,6 +14,7 @@ import {
   segmentPath,
 } from '../files/file-names.ts'
 import type { LogContext, LogState } from '../partition-log/log-state.ts'
+import { startSync } from '../partition-log/log-sync.ts'
 import { startAsync } from '../partition-log/log-write.ts'
 import { isLeftover } from '../recovery/recovery-files.ts'
 import type { Segment } from '../segment/segment.ts'
@@ -61,6 +62,11 @@ export async function moveLog(
     await removed
   }
   throw new DiskError('EBUSY', state.directory, 'the log is changing too fast to be moved')
+}
+
+function endCutting(state: LogState): void {
+  state.isCutting = false
+  if (state.needsSync) startSync(state)
 }
 
 type CopyEnd = 'moved' | 'changed' | 'gone'
@@ -128,16 +134,20 @@ class LogCopy {
   /** Copies the rest, without any concurrent write, sync or structural change. */
   async #finish(): Promise<CopyEnd> {
     const state = this.#state
-    while (state.isWriting || state.isSyncing) await state.nextChange()
-    if (this.#hasChanged) return this.#isGone ? 'gone' : 'changed'
     state.isCutting = true
+    await state.context.journal.release(state)
+    while (state.isWriting || state.isSyncing) await state.nextChange()
+    if (this.#hasChanged) {
+      endCutting(state)
+      return this.#isGone ? 'gone' : 'changed'
+    }
     let failure: unknown = null
     const held = this.#copyRest().catch((error: unknown) => {
       failure = error
     })
     startAsync(state, held)
     await held
-    state.isCutting = false
+    endCutting(state)
     if (failure !== null) throw failure
     return this.#hasMoved ? 'moved' : 'gone'
   }

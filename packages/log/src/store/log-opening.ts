@@ -24,7 +24,9 @@ import { checkpointOf, writeLogCheckpoint } from '../partition-log/log-checkpoin
 import type { ClosedLog } from '../partition-log/log-close.ts'
 import { DAMAGE_FOUND } from '../partition-log/log-damage.ts'
 import { type LogContext, LogState } from '../partition-log/log-state.ts'
-import { type RecoveredLog, recoverLog } from '../recovery/recovery.ts'
+import { replayJournal } from '../recovery/journal-replay.ts'
+import { recoverLog } from '../recovery/recovery.ts'
+import type { RecoveredLog } from '../recovery/recovery-types.ts'
 import { LeaderEpochCache } from '../segment/leader-epoch-cache.ts'
 import { Segment } from '../segment/segment.ts'
 import type { CleanShutdown, LogDirectory } from './log-directory.ts'
@@ -35,6 +37,7 @@ const PARALLEL_RECOVERIES = 16
 
 export interface OpeningOptions {
   readonly configOf: (topic: string) => LogConfig
+  readonly mayStayUnsynced: boolean
 }
 
 export async function openLogs(
@@ -44,6 +47,7 @@ export async function openLogs(
   options: OpeningOptions,
 ): Promise<void> {
   const { env } = context
+  if (clean === null) await replayJournal(env, directory.path)
   const entries = await env.disk.readdir(directory.path)
   const names: string[] = []
   for (const { name, isDirectory } of entries) {
@@ -156,6 +160,7 @@ async function recoverOne(
     knownFor: topicId => directory.knownOffsets(name, topicId),
     mayWrite: true,
     mustRewrite: directory.hadFailure,
+    mayStayUnsynced: options.mayStayUnsynced,
     quick: options.quick,
   })
   for (const action of recovered.actions) env.log.warn(`recovery: ${action}`, { log: name })
@@ -181,7 +186,8 @@ async function recoverOne(
   state.producers.expire(env.clock.nowMs(), config.producerIdExpirationMs)
   state.hasNoProducers = state.producers.size === 0
   state.isDirty = true
-  await checkpointRecovered(state, recovered.checkpoint)
+  if (recovered.unsyncedFromOffset === null) await checkpointRecovered(state, recovered.checkpoint)
+  else leaveUnsynced(state, recovered.unsyncedFromOffset)
   directory.logs.set(name, { log: new Log(state), state })
 }
 
@@ -196,6 +202,13 @@ async function removeNameless(env: Env, directory: LogDirectory, name: string): 
   }
   env.log.error('partition without a valid partition.metadata: setting it aside', { log: name })
   await setAside(env, directory, name, 'stray')
+}
+
+/** Two syncs for each of thousands of logs would be most of the start. They come with its next writes. */
+function leaveUnsynced(state: LogState, fromOffset: number): void {
+  state.syncedEndOffset = fromOffset
+  state.wasLeftUnsynced = true
+  state.isCheckpointDurable = false
 }
 
 async function checkpointRecovered(

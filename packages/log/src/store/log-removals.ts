@@ -38,16 +38,18 @@ export class LogRemovals {
     directory.logs.delete(name)
     directory.forgetKnown(name)
     const before = this.#leaving.get(name) ?? Promise.resolve()
-    const leaving = before.then(() => this.#removeFiles(directory, name, open.state, reason))
+    const renamed = before.then(() => this.#removeFiles(directory, name, open.state, reason))
+    // The journal names segments by their paths, which the next log with this name has too.
+    const leaving = renamed.then(() => open.state.context.journal.release(open.state))
     this.#leaving.set(name, leaving)
-    const settled = leaving
-      .catch((error: unknown) => {
-        if (!isDiskError(error)) throw error
-        directory.goOffline(error)
-      })
-      .finally(() => {
-        if (this.#leaving.get(name) === leaving) this.#leaving.delete(name)
-      })
+    const end = (): void => {
+      if (this.#leaving.get(name) === leaving) this.#leaving.delete(name)
+    }
+    leaving.then(end, end)
+    const settled = renamed.catch((error: unknown) => {
+      if (!isDiskError(error)) throw error
+      directory.goOffline(error)
+    })
     this.#env.log.background(settled, `removing ${name}`)
     return settled
   }

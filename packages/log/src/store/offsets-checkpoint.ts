@@ -8,7 +8,7 @@ import {
   writeFileAtomically,
 } from '../files/checkpoint-file.ts'
 import { OFFSETS_CHECKPOINT } from '../files/file-names.ts'
-import type { KnownOffsets } from '../recovery/recovery.ts'
+import type { KnownOffsets } from '../recovery/recovery-types.ts'
 
 const KIND = 'offsets'
 

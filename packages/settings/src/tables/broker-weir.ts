@@ -18,5 +18,6 @@ export const weirRows = [
   string('weir.log.format', 'auto', { oneOf: ['auto', 'text', 'json'] }, 'Form of the process log; auto is text on a terminal and JSON elsewhere.'),
   long('weir.dedup.memory.bytes', 268_435_456, { min: 1_048_576, unit: 'bytes' }, 'Memory for the ids of weir.dedup.by in all partitions, at 32 bytes each. When it is used up, the partitions with the most ids forget their oldest ones early and log a warning.'),
   int('weir.tail.memory.bytes', 33_554_432, { min: 1_048_576, unit: 'bytes' }, 'Memory for the newest records of all partitions, which consumers at the end read.'),
+  int('weir.journal.min.partitions', 16, { min: 0, update: 'cluster-wide' }, 'When at least this many partitions get small batches at the same moment, the broker writes them to one shared journal first, and to their segment files within a second. 0 turns the journal off.'),
   int('weir.worker.threads', 2, { min: 1, max: 16 }, 'Threads for long work: recovery, cleaning, large decompressions.'),
 ] as const

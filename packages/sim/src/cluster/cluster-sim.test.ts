@@ -19,7 +19,7 @@ const PLANTED: readonly (readonly [
   noticed: RegExp,
 ])[] = [
   ['acks-unwritten', 5, ['isolate', 'kill'], /is in the ISR of|was committed/],
-  ['not-here-after-append', 60, ['slowNetwork', 'electLeaders', 'reassign'], /was refused and is/],
+  ['not-here-after-append', 1, ['slowNetwork', 'electLeaders', 'reassign'], /was refused and is/],
   ['no-pause-guard', 11, ['pause'], /stood still and then served/],
 ]
 const PLANTED_SEEDS = 10

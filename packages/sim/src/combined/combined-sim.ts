@@ -47,6 +47,8 @@ const RUN_LIMIT_MS = 180_000
 const LEAST_BUSY_MS = 1800
 /** On a disk this small the quorum does not write its reserve of megabytes. */
 const DISK_BYTES = 15 * 1024 * 1024
+/** The journal is only used while 1 GiB is free. */
+const JOURNAL_DISK_BYTES = 2 * 1024 * 1024 * 1024
 const QUOTA_CLIENTS = ['writer', 'transactor', 'reader', 'worker']
 
 /** Small internal topics and quick housekeeping keep a seed cheap. */
@@ -65,16 +67,16 @@ const SETTINGS = [
   'log.cleaner.dedupe.buffer.size=65536',
 ]
 
-function optionsOf(seed: number): ClusterSimOptions {
+function optionsOf(seed: number, { hasJournal }: Plan): ClusterSimOptions {
   return {
     ...clusterOptionsOf(seed, { shape: 'combined', faults: [] }),
     lagTimeMaxMs: 30_000,
     isSynced: false,
     minInsyncReplicas: 2,
     snapshotBytes: 1_048_576,
-    disk: { maxDelayMs: 0.5, capacityBytes: DISK_BYTES },
+    disk: { maxDelayMs: 0.5, capacityBytes: hasJournal ? JOURNAL_DISK_BYTES : DISK_BYTES },
     net: { minLatencyMs: 0.05, maxLatencyMs: 1 },
-    settings: SETTINGS,
+    settings: [...SETTINGS, `weir.journal.min.partitions=${hasJournal ? 1 : 0}`],
   }
 }
 
@@ -83,7 +85,7 @@ export async function runCombinedSeed(
   asked: CombinedSeedQuestion = {},
 ): Promise<CombinedSeedResult> {
   const { names, plan } = planOf(seed, asked.switches)
-  const world = new ClusterWorld(optionsOf(seed))
+  const world = new ClusterWorld(optionsOf(seed, plan))
   const stage = new Stage(world, plan)
   const witness = new Witness(stage)
   const checker = new StepChecker(world)
@@ -105,6 +107,8 @@ export async function runCombinedSeed(
   } finally {
     restore()
   }
+  const replays = world.sim.logs.filter(({ message }) => message.includes('from the journal'))
+  if (plan.hasJournal) stage.count('journal files replayed', replays.length)
   return {
     seed,
     switches: names,

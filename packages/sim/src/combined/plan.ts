@@ -21,6 +21,8 @@ export type Activity = (stage: Stage) => Promise<void>
 
 export interface Plan {
   readonly rules: Rules
+  /** Whether the nodes write every small batch to the shared journal first. */
+  hasJournal: boolean
   /** The settings of the topic `WORK`. */
   readonly topic: Map<string, string>
   /** Further topics with their settings. */
@@ -45,6 +47,7 @@ export function emptyPlan(): Plan {
       tenantLimit: null,
       hasDeadLetters: false,
     },
+    hasJournal: false,
     topic: new Map(),
     otherTopics: new Map(),
     queue: null,

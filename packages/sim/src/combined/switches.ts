@@ -124,6 +124,15 @@ export const SWITCHES: readonly Switch[] = [
     apply: plan => plan.faults.push(restarts),
   },
   {
+    name: 'journal',
+    counters: ['journal files replayed'],
+    apply(plan) {
+      plan.hasJournal = true
+      // Only a start after a kill reads the journal.
+      if (!plan.faults.includes(restarts)) plan.faults.push(restarts)
+    },
+  },
+  {
     name: 'absence',
     counters: ['absences'],
     apply: plan => plan.faults.push(absence),
