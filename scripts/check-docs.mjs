@@ -4,7 +4,7 @@
 // Links with their anchors, and pages that the code names, have to exist as well. Lines of prose
 // have at most 120 columns, the index lists every page, and a guide names no source file.
 import { execFileSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { lstatSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { MAX_COLUMNS } from './lib/markdown.mjs'
 import { ROOT } from './prepare.mjs'
@@ -55,7 +55,13 @@ function hasMember(file, member) {
 }
 
 let problemCount = 0
-const pages = files.filter(path => path.endsWith('.md') && !path.includes('testdata/'))
+// A symbolic link keeps the released path of a page that has moved.
+const pages = files.filter(
+  path =>
+    path.endsWith('.md') &&
+    !path.includes('testdata/') &&
+    !lstatSync(join(ROOT, path)).isSymbolicLink(),
+)
 for (const doc of pages) {
   for (const [at, line] of readFileSync(join(ROOT, doc), 'utf8').split('\n').entries()) {
     const names = [...line.matchAll(NAME)].flatMap(([name]) => expand(name))
