@@ -1,192 +1,234 @@
-// `npm run bench [-- OPTIONS]`: builds, starts a broker of its own (or takes --bootstrap), runs the
-// scenarios of packages/bench against it and writes a table and a JSON file. With --peer Apache Kafka
-// runs beside it, if its jars are there: the rounds alternate, and ratios are Weir's to Kafka's.
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+// `npm run bench [-- OPTIONS]`: builds, starts the brokers, runs the scenarios, and writes a table and a JSON
+// file. benchmarks/README.md describes the scenarios and the method.
+
+import { spawnSync } from 'node:child_process'
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpus, tmpdir, totalmem } from 'node:os'
+import { dirname, join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { BenchBrokers } from '../benchmarks/bench-brokers.mjs'
-import { measureClients } from '../benchmarks/bench-clients.mjs'
-import { publish } from '../benchmarks/bench-tables.mjs'
 import { kafkaVersion } from './lib/kafka-peer.mjs'
 import { prepare, ROOT } from './prepare.mjs'
 
 const HELP = `npm run bench -- [OPTIONS]
-  --bootstrap HOST:PORT[,...]  a running broker instead of one of its own
-  --pid PID[,PID]              processes of that broker: CPU time and memory
-  --peer                       Apache Kafka too, from the jars in
+  --scenario NAME[,NAME]       run only these scenarios; NAME@3 runs one on three nodes
+  --peer                       also measure Apache Kafka, from the jars in
                                $WEIR_CONFORMANCE_CACHE/java or ~/.cache/weir-conformance/java
-  --clients                    after the scenarios the Java performance tools and librdkafka, those that
-                               are in the same folder
-  --client-records N           records of 1,000 bytes that each of them sends and takes, 500000 unless given
-  --nodes N                    a cluster of so many nodes, and as many of Kafka; 1 unless given
-  --scenario NAME[,NAME]       only these
-  --rounds N                   3 unless given; the median counts
-  --seconds N                  length of a measurement, 4 unless given
-  --warmup N                   seconds before it, 1 unless given
-  --partitions N               6 unless given
-  --replication N              as many as there are nodes, 3 at most, unless given
-  --data-dir DIR               where the data of started brokers goes, the system's temporary folder unless given
-  --json FILE                  benchmarks/results/last.json unless given; a page with plots
-                               beside it, .html
-  --publish NAME               also make this the published result one-node, three-nodes or groups, and
-                               renew its figures in docs/reference/performance.md and the README
-  --no-build                   take what is built`
+  --baseline DIR               also measure the built checkout of Weir in DIR
+  --publish                    run the headline scenarios and those of --scenario beside Kafka, and write
+                               the figures to the README and docs/reference/performance.md
+  --warmup N                   seconds of load before the first round (default 1, with --peer 30)
+  --rounds N                   number of rounds (default 3, with --peer 5)
+  --seconds N                  length of a round (default 3)
+  --nodes N                    number of nodes of each broker (default 1)
+  --partitions N               partitions of scenarios that do not set them (default 6)
+  --replication N              replication factor (default: the number of nodes, at most 3)
+  --restart-partitions N       partitions of the scenario restart (default 10000)
+  --clients                    also run the Java performance tools and librdkafka
+  --client-records N           records of 1,000 bytes for each of these clients (default 500000)
+  --bootstrap HOST:PORT[,...]  measure a running broker instead of starting Weir
+  --pid PID[,PID]              the processes of that broker, for CPU time and memory
+  --data-dir DIR               where started brokers keep their data (default: the temporary folder)
+  --json FILE                  the result, saved after each scenario (default benchmarks/results/last.json)
+  --no-build                   do not build first`
 
-const START = 'start'
-const START_SCENARIO = {
-  name: START,
-  title: 'start on empty data, until every node answers Metadata (p50); memory when idle for 5 s',
+/** A published run measures the baseline only in these rows, to keep the run short. */
+const PUBLISHED_BASELINE = ['produce-large@3', 'start', 'restart']
+/** The published rows describe the default values of these options. */
+const NOT_PUBLISHED = [
+  'bootstrap',
+  'nodes',
+  'partitions',
+  'replication',
+  'restart-partitions',
+  'clients',
+]
+
+function refuse(message) {
+  console.error(message)
+  process.exit(2)
 }
-const IDLE_SECONDS = 5
 
-const { values } = parseArgs({
-  options: {
-    bootstrap: { type: 'string' },
-    pid: { type: 'string' },
-    peer: { type: 'boolean' },
-    clients: { type: 'boolean' },
-    'client-records': { type: 'string', default: '500000' },
-    nodes: { type: 'string', default: '1' },
-    scenario: { type: 'string' },
-    rounds: { type: 'string', default: '3' },
-    seconds: { type: 'string', default: '4' },
-    warmup: { type: 'string', default: '1' },
-    partitions: { type: 'string', default: '6' },
-    replication: { type: 'string' },
-    'data-dir': { type: 'string', default: tmpdir() },
-    json: { type: 'string', default: join(ROOT, 'benchmarks', 'results', 'last.json') },
-    publish: { type: 'string' },
-    'no-build': { type: 'boolean' },
-    help: { type: 'boolean' },
-  },
-})
+function readValues() {
+  const named = (type, names) => names.split(' ').map(name => [name, { type }])
+  const options = Object.fromEntries([
+    ...named('boolean', 'peer publish clients no-build help'),
+    ...named('string', 'scenario baseline warmup rounds seconds nodes partitions replication'),
+    ...named('string', 'restart-partitions client-records bootstrap pid data-dir json'),
+  ])
+  try {
+    return parseArgs({ options }).values
+  } catch (error) {
+    return refuse(`${error.message}\n\n${HELP}`)
+  }
+}
 
+/** With a `least` below 1, the number may have a fraction. */
+function numberOf(name, byDefault, least = 1) {
+  if (values[name] === undefined) return byDefault
+  const value = Number(values[name])
+  if (value >= least && (least < 1 ? Number.isFinite(value) : Number.isInteger(value))) return value
+  return refuse(`--${name} takes a ${least < 1 ? '' : 'whole '}number of at least ${least}`)
+}
+
+function readRows() {
+  const known = [...bench.SCENARIOS.map(({ name }) => name), ...OWN_SCENARIOS]
+  const asked = values.scenario?.split(',') ?? (values.publish ? [] : known)
+  const names = values.publish ? [...Object.keys(HEADLINE), ...asked] : asked
+  const rows = [...new Set(names)].map(name => {
+    const [, scenario, nodes = numberOf('nodes', 1)] = /^(.*?)(?:@([1-9]))?$/s.exec(name)
+    if (!known.includes(scenario))
+      refuse(`There is no scenario '${name}'. Choose from ${known.join(', ')}.`)
+    const hasBaseline = !values.publish || PUBLISHED_BASELINE.includes(name)
+    return { name, scenario, nodes: Number(nodes), hasBaseline }
+  })
+  const clients = {
+    name: 'clients',
+    scenario: 'clients',
+    nodes: numberOf('nodes', 1),
+    hasBaseline: true,
+  }
+  return values.clients ? [...rows, clients] : rows
+}
+
+function readOptions() {
+  const wantsKafka = values.peer || values.publish
+  const baseline = values.baseline === undefined ? null : resolve(values.baseline)
+  if (baseline !== null && !existsSync(join(baseline, 'packages', 'weir', 'dist', 'main.js'))) {
+    refuse(`${baseline} is no built checkout of Weir. Run 'node scripts/prepare.mjs' there.`)
+  }
+  const hasKafka = Boolean(wantsKafka) && kafkaVersion() !== null
+  if (wantsKafka && !hasKafka) console.error("Kafka's jars are missing, so it is not measured.")
+  const pids = values.pid?.split(',').map(Number) ?? []
+  const { bootstrap } = values
+  return {
+    hasKafka,
+    baseline,
+    given: bootstrap === undefined ? null : { name: 'broker', bootstrap, pids },
+    warmupSeconds: numberOf('warmup', wantsKafka ? bench.MIN_WARMUP_SECONDS : 1, 0),
+    rounds: numberOf('rounds', wantsKafka ? bench.MIN_ROUNDS : 3),
+    seconds: numberOf('seconds', 3, 0.1),
+    partitions: numberOf('partitions', 6),
+    replication: numberOf('replication', null),
+    restartPartitions: numberOf('restart-partitions', 10_000),
+    records: numberOf('client-records', 500_000),
+    pageCache: bootstrap === undefined ? bench.localPageCache(env.clock) : undefined,
+    onProgress: text =>
+      console.error(`${String(Math.round(process.uptime())).padStart(5)} s  ${text}`),
+  }
+}
+
+/** Refuses before the run what would be refused after it. */
+function checkPublishable({ hasKafka, warmupSeconds, rounds }) {
+  const { MIN_ROUNDS, MIN_WARMUP_SECONDS } = bench
+  const changed = NOT_PUBLISHED.find(name => values[name] !== undefined)
+  if (changed !== undefined) refuse(`--publish cannot be combined with --${changed}.`)
+  if (!hasKafka) refuse('--publish needs Kafka.')
+  if (output('go', 'version') === '') refuse('--publish needs Go, for the scenario end-to-end.')
+  if (warmupSeconds < MIN_WARMUP_SECONDS || rounds < MIN_ROUNDS) {
+    refuse(`--publish needs at least ${MIN_WARMUP_SECONDS} s of warm-up and ${MIN_ROUNDS} rounds.`)
+  }
+}
+
+function output(command, ...args) {
+  const { status, stdout } = spawnSync(command, args, { encoding: 'utf8' })
+  return status === 0 ? stdout.trim() : ''
+}
+
+function newReport({
+  hasKafka,
+  baseline,
+  warmupSeconds,
+  rounds,
+  seconds,
+  partitions,
+  replication,
+}) {
+  // The paths of this machine mean nothing to readers.
+  const flags = Object.entries(values).flatMap(([name, value]) => {
+    if (['data-dir', 'json', 'no-build'].includes(name)) return []
+    return value === true ? [`--${name}`] : [`--${name}`, name === 'baseline' ? 'DIR' : value]
+  })
+  return {
+    command: ['npm run bench', ...(flags.length > 0 ? ['--', ...flags] : [])].join(' '),
+    kafka: hasKafka ? kafkaVersion() : null,
+    baseline:
+      baseline && (output('git', '-C', baseline, 'rev-parse', '--short', 'HEAD') || 'unknown'),
+    startedAt: new Date().toISOString(),
+    machine: {
+      cpu: cpus()[0]?.model ?? '',
+      cores: cpus().length,
+      memoryGb: Math.round(totalmem() / 1e9),
+      node: process.version,
+      java: hasKafka ? (/\d[\d.]*/.exec(output('java', '--version'))?.[0] ?? null) : null,
+    },
+    ...{ warmupSeconds, rounds, seconds, partitions },
+    replicationFactor: replication ?? Math.min(3, numberOf('nodes', 1)),
+    loads: {},
+    problems: [],
+    results: [],
+  }
+}
+
+/** Writes the JSON file, and a chart beside it if there is a peer. */
+function save(report) {
+  const file = values.json ?? join(ROOT, 'benchmarks', 'results', 'last.json')
+  mkdirSync(dirname(file), { recursive: true })
+  writeFileSync(file, `${JSON.stringify(report, null, 2)}\n`)
+  const peer =
+    report.kafka === null ? ['baseline', 'the baseline'] : ['kafka', `Kafka ${report.kafka}`]
+  if (report.kafka === null && report.baseline === null) return
+  writeFileSync(`${file.replace(/\.json$/, '')}.svg`, chartOf(report, ...peer))
+}
+
+function end(code, message) {
+  if (message !== undefined) console.error(message)
+  session.abort()
+  rmSync(directory, { recursive: true, force: true, maxRetries: 5 })
+  process.exit(code)
+}
+
+const values = readValues()
 if (values.help) {
   console.log(HELP)
   process.exit(0)
 }
 if (!values['no-build']) await prepare()
 
-const built = name => import(new URL(`../packages/${name}`, import.meta.url).href)
-const bench = await built('bench/dist/index.js')
-const { ACL_TARGET, addAcls } = bench
-const { benchResult, timeStart, untilAnswering } = bench
-const { BenchError, formatHtml, formatReport, runBench, SCENARIOS, scenarioByName } = bench
-const { createNodeEnv } = await built('core/dist/node/index.js')
-
-const directory = mkdtempSync(join(values['data-dir'], 'weir-bench-'))
-
-function fail(message) {
-  console.error(message)
-  cleanUp()
-  process.exit(1)
-}
-
-function cleanUp() {
-  interruption.abort()
-  brokers.killAll()
-  rmSync(directory, { recursive: true, force: true, maxRetries: 5 })
-}
-
-process.on('SIGINT', () => fail('interrupted'))
-process.on('SIGTERM', () => fail('interrupted'))
-
-/** Ends the clients that run. */
-const interruption = new AbortController()
-const brokers = new BenchBrokers(directory, Number(values.nodes))
-
-async function started(prepared) {
-  const broker = brokers.launch(prepared)
-  await untilAnswering(env, broker)
-  return broker
-}
-
-/** The brokers to measure: the one that runs, or those that are started now. */
-async function startTargets() {
-  const pids = values.pid?.split(',').map(Number) ?? []
-  const own = values.bootstrap
-    ? { name: 'broker', bootstrap: values.bootstrap, pids }
-    : await started(await brokers.prepareWeir())
-  const targets = [own]
-  const peer = values.peer ? await brokers.prepareKafka() : null
-  if (peer !== null) targets.push(await started(peer))
-  if (!values.bootstrap && scenarios.some(scenario => scenario.hasAcls)) {
-    const settings = [
-      'authorizer.class.name=weir.authorizer',
-      // Until there are ACLs for the cluster, everybody may add some and create topics.
-      'allow.everyone.if.no.acl.found=true',
-    ]
-    const secured = await started(await brokers.prepareWeir({ name: ACL_TARGET, settings }))
-    await addAcls(env, secured.bootstrap)
-    targets.push(secured)
-  }
-  return targets
-}
-
-/** Starts Weir and the peer in turn, each on empty data, before anything else runs. */
-async function measureStarts() {
-  const rounds = new Map()
-  for (let round = 1; round <= Number(values.rounds); round++) {
-    const weir = await brokers.prepareWeir()
-    const kafka = values.peer ? await brokers.prepareKafka() : null
-    for (const prepared of kafka === null ? [weir] : [weir, kafka]) {
-      const { name } = prepared
-      console.error(`round ${round}/${values.rounds}: ${START} of ${name}`)
-      const result = await timeStart(env, () => brokers.launch(prepared), IDLE_SECONDS)
-      rounds.set(name, [...(rounds.get(name) ?? []), result])
-    }
-  }
-  return [...rounds].map(([target, all]) => benchResult(target, START_SCENARIO, all))
-}
+// These modules need the build.
+const bench = await import('../packages/bench/dist/index.js')
+const { createNodeEnv } = await import('../packages/core/dist/node/index.js')
+const { chartOf } = await import('../benchmarks/harness/chart.mjs')
+const { publish } = await import('../benchmarks/harness/pages.mjs')
+const { HEADLINE } = await import('../benchmarks/harness/rows.mjs')
+const { OWN_SCENARIOS, Session } = await import('../benchmarks/harness/session.mjs')
 
 const env = createNodeEnv({ log: { level: 'warn' } })
-const known = [START, ...SCENARIOS.map(scenario => scenario.name)]
-const names = values.scenario?.split(',') ?? known
-if (!names.every(name => known.includes(name))) {
-  fail(`unknown scenario in ${names.join(', ')}; there are ${known.join(', ')}`)
-}
-const scenarios = names.filter(name => name !== START).map(name => scenarioByName(name))
+const rows = readRows()
+const options = readOptions()
+if (values.publish) checkPublishable(options)
+const report = newReport(options)
+const directory = mkdtempSync(join(values['data-dir'] ?? tmpdir(), 'weir-bench-'))
+const session = new Session(env, { ...options, directory })
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => end(1, 'interrupted'))
 
 try {
-  const startsToo = names.includes(START) && !values.bootstrap
-  if (names.includes(START) && !startsToo) {
-    console.error(`${START} is for brokers that are started here: left out`)
+  await session.prepare(rows)
+  for (const row of rows) {
+    const measured = await session.measure(row)
+    const problems = bench.publishProblems(measured)
+    report.results.push(...measured.results)
+    report.loads[row.name] = measured.load
+    report.problems.push(...problems)
+    save(report)
+    if (values.publish) for (const problem of problems) console.error(problem)
   }
-  const starts = startsToo ? await measureStarts() : []
-  const targets = scenarios.length > 0 || values.clients ? await startTargets() : []
-  const common = {
-    targets,
-    rounds: Number(values.rounds),
-    partitions: Number(values.partitions),
-    replicationFactor: Number(values.replication ?? Math.min(3, Number(values.nodes))),
+  console.log(bench.formatReport(report))
+  if (report.problems.length > 0 && options.hasKafka) {
+    end(values.publish ? 1 : 0, `These figures cannot be published:\n${report.problems.join('\n')}`)
   }
-  const measured = await runBench(env, {
-    ...common,
-    scenarios,
-    seconds: Number(values.seconds),
-    warmupSeconds: Number(values.warmup),
-    pageCache: values.bootstrap ? undefined : bench.localPageCache(env.clock),
-    onProgress: text => console.error(text),
-  })
-  const records = Number(values['client-records'])
-  const { signal } = interruption
-  const clients = values.clients
-    ? await measureClients(env, bench, { ...common, records, signal })
-    : []
-  const results = [...starts, ...measured.results, ...clients]
-  const command = `npm run bench -- ${process.argv.slice(2).join(' ')}`
-    .replace(/ --publish[= ]\S+/, '')
-    .replace(/ --$/, '')
-  const report = { command, kafka: kafkaVersion(), ...measured, results }
-  mkdirSync(dirname(values.json), { recursive: true })
-  writeFileSync(values.json, `${JSON.stringify(report, null, 2)}\n`)
-  writeFileSync(`${values.json.replace(/\.json$/, '')}.html`, formatHtml(report))
-  if (values.publish !== undefined) publish(values.publish, report)
-  console.log(formatReport(report))
-  cleanUp()
-  process.exit(0)
+  if (values.publish) publish(report)
+  end(0)
 } catch (error) {
-  const isExpected = error instanceof BenchError || ['NetError', 'ClientError'].includes(error.name)
-  fail(isExpected ? error.message : (error.stack ?? String(error)))
+  const isExpected = ['BenchError', 'NetError', 'ClientError'].includes(error.name)
+  end(1, isExpected ? error.message : (error.stack ?? String(error)))
 }

@@ -4,13 +4,13 @@
 // read somewhere, and whether handlers and routes match their descriptions (exit code 1 if not).
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { pagesWithFigures } from '../benchmarks/bench-tables.mjs'
 import { limitsPage } from './lib/limits-page.mjs'
 import { built, generatedNote, pageWithRegions, table, wrap } from './lib/markdown.mjs'
 import { consoleRoutes, registryRoutes, restRoutes } from './lib/route-tables.mjs'
 import { prepare, ROOT } from './prepare.mjs'
 
 if (!process.argv.includes('--no-build')) await prepare()
+const { pagesWithFigures } = await import('../benchmarks/harness/pages.mjs')
 const { allGroupRows, allTopicRows, BROKER_AREAS } = await built('settings', 'index')
 const { LATENCY_BOUNDS_SECONDS, METRIC_AREAS } = await built('core', 'metrics/index')
 const { API_ROWS } = await built('broker', 'handlers/api-table')

@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { BenchBrokers } from '../../benchmarks/bench-brokers.mjs'
+import { BenchBrokers } from '../../benchmarks/harness/brokers.mjs'
 import { prepare } from '../prepare.mjs'
 
 await prepare()
@@ -144,7 +144,7 @@ async function runSteps(bootstrap) {
 }
 
 const directory = mkdtempSync(join(tmpdir(), 'weir-shares-'))
-const brokers = new BenchBrokers(directory, 1)
+const brokers = new BenchBrokers(directory)
 try {
   const sides = []
   for (const prepared of [await brokers.prepareWeir(), await brokers.prepareKafka()]) {

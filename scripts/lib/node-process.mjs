@@ -13,9 +13,9 @@ export const START_MS = 60_000
 const KEPT_LOG_CHARACTERS = 20_000
 
 /** The arguments for Node. `flags` are those of `weir start` by name; `settings` are NAME=VALUE. */
-export function startArguments(flags, settings = []) {
+export function startArguments(flags, settings = [], program = PROGRAM) {
   return [
-    PROGRAM,
+    program,
     'start',
     ...Object.entries(flags).flatMap(([name, value]) => [`--${name}`, String(value)]),
     ...settings.flatMap(setting => ['--set', setting]),

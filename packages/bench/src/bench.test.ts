@@ -16,7 +16,7 @@ import {
 import t from 'tap'
 import { ByteStream } from './byte-stream.ts'
 import {
-  formatHtml,
+  CrashRestartTrial,
   formatReport,
   IsolationRun,
   runBench,
@@ -37,6 +37,7 @@ class FakeBroker {
   /** Responses to Produce wait until this time of the monotonic clock. */
   stallUntilMs = 0
   produceError = 'NONE'
+  failingPartition = -1
   /** The number of first responses to Produce that are NOT_LEADER_OR_FOLLOWER. */
   notLeaderAnswers = 0
 
@@ -58,11 +59,11 @@ class FakeBroker {
     if (requestApiKey === produceApi.key) {
       const request = decodeMessage(produceApi.request, version, frame, bodyStart)
       const delayMs = Math.max(0, this.stallUntilMs - this.#env.clock.monotonicMs())
-      const answer = this.#produce(request, version)
+      const answer = this.#produce(request, version, correlationId)
       this.#env.clock.after(delayMs, () => socket.write(answer))
     } else if (requestApiKey === fetchApi.key) {
       const request = decodeMessage(fetchApi.request, version, frame, bodyStart)
-      socket.write(this.#fetch(request, version))
+      socket.write(this.#fetch(request, version, correlationId))
     } else if (requestApiKey === createTopicsApi.key) {
       const { topics } = decodeMessage(createTopicsApi.request, version, frame, bodyStart)
       for (const { name } of topics) this.topics.add(name)
@@ -93,11 +94,12 @@ class FakeBroker {
     }
   }
 
-  #produce(request: ProduceRequest, version: number): Buffer[] {
+  #produce(request: ProduceRequest, version: number, correlationId: number): Buffer[] {
     const responses = request.topicData.map(({ name, partitionData }) => ({
       name,
       partitionResponses: partitionData.map(({ index, records }) => {
-        const error = this.notLeaderAnswers-- > 0 ? 'NOT_LEADER_OR_FOLLOWER' : this.produceError
+        const usual = index === this.failingPartition ? 'KAFKA_STORAGE_ERROR' : this.produceError
+        const error = this.notLeaderAnswers-- > 0 ? 'NOT_LEADER_OR_FOLLOWER' : usual
         if (error !== 'NONE') {
           return { index, errorCode: errorCode(error as 'NONE'), baseOffset: -1 }
         }
@@ -109,10 +111,10 @@ class FakeBroker {
         return { index, errorCode: 0, baseOffset }
       }),
     }))
-    return encodeResponseFrame(produceApi, version, 1, { responses })
+    return encodeResponseFrame(produceApi, version, correlationId, { responses })
   }
 
-  #fetch(request: FetchRequest, version: number): Buffer[] {
+  #fetch(request: FetchRequest, version: number, correlationId: number): Buffer[] {
     const responses = request.topics.map(({ topic, partitions }) => ({
       topic,
       partitions: partitions.map(({ partition, fetchOffset, partitionMaxBytes }) => {
@@ -129,7 +131,7 @@ class FakeBroker {
         }
       }),
     }))
-    return encodeResponseFrame(fetchApi, version, 1, { responses })
+    return encodeResponseFrame(fetchApi, version, correlationId, { responses })
   }
 
   #list(topic: string, partition: number): Buffer[] {
@@ -196,15 +198,16 @@ t.test('every kind of scenario runs, measures, and leaves no topic behind', asyn
   t.ok(Math.abs(tail.requestsPerSecond - 1_000) < 100, `${tail.requestsPerSecond} records/s`)
   t.equal(broker.topics.size, 0)
   t.match(formatReport(report), /produce-one: .*\nbroker +MB\/s/)
-  const page = formatHtml({ ...report, machine: { ...report.machine, cpu: 'a <b> & "c"' } })
-  t.match(page, /a &#60;b&#62; &#38; &#34;c&#34;/, 'what is not ours is not taken for markup')
-  t.equal(page.match(/<section>/g)?.length, 4)
 })
 
 t.test('bulk writes end within the page cache, after whole runs as their warm-up', async t => {
   const { sim, broker, env } = await world()
   let waitCount = 0
-  const pageCache = { bytes: 1_000_000, untilClean: async () => void waitCount++ }
+  const pageCache = {
+    bytes: 1_000_000,
+    untilClean: async () => void waitCount++,
+    sync: async () => {},
+  }
   const scenario = { ...scenarioByName('produce-16k')!, connections: 1, inFlight: 1 }
   const options = { ...OPTIONS, seconds: 60, scenarios: [scenario], pageCache }
   const { results } = await sim.complete(runBench(env, options))
@@ -234,6 +237,38 @@ t.test(
     }
   },
 )
+
+t.test('a request for many partitions counts only if all of them accept it', async t => {
+  const { sim, broker, env } = await world()
+  const wide = { ...scenarioByName('produce-wide')!, partitions: 2, connections: 1 }
+  const options = { ...OPTIONS, rounds: 3, scenarios: [wide] }
+  const { results } = await sim.complete(runBench(env, options))
+  const { bytes, requests } = results[0]!.median
+  t.equal(bytes, requests * 2 * wide.recordBytes)
+  t.ok(results[0]!.warmupSeconds >= OPTIONS.warmupSeconds)
+  t.equal(broker.batches.size, 2, 'the warm-up and all rounds use one topic')
+  broker.failingPartition = 1
+  await t.rejects(sim.complete(runBench(env, options)), /KAFKA_STORAGE_ERROR/)
+})
+
+t.test('a restart ends when the last partition serves its newest record', async t => {
+  const { sim, broker, env } = await world()
+  const trial = new CrashRestartTrial(env, 'fake', () => ({
+    name: 'fake',
+    bootstrap: 'broker:9092',
+    pids: [],
+    whyEnded: () => null,
+    kill: async () => {},
+    stop: async () => {},
+  }))
+  await sim.complete(trial.prepare(2))
+  const [name, batches] = [...broker.batches][0]!
+  broker.batches.set(name, [])
+  sim.after(3_000, () => broker.batches.set(name, batches))
+  const { seconds } = await sim.complete(trial.measure())
+  t.ok(seconds >= 3 && seconds < 3.2, `${seconds} s`)
+  t.equal(batches.length, 2, 'the next kill follows a new record')
+})
 
 t.test('an error after the warm-up ends the run and is reported', async t => {
   const { sim, broker, env } = await world()
@@ -292,6 +327,7 @@ t.test('a start is timed until the first response, and the processes are stopped
     bootstrap: 'broker:9092',
     pids: [process.pid],
     whyEnded,
+    kill: async () => {},
     stop: async () => {
       isStopped = true
     },

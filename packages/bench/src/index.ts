@@ -8,7 +8,16 @@ export {
   javaProducerFigures,
   librdkafkaFigures,
 } from './client-figures.ts'
+export {
+  formatRatio,
+  leaderOf,
+  MIN_ROUNDS,
+  MIN_WARMUP_SECONDS,
+  publishProblems,
+  ratioOf,
+} from './comparison.ts'
 export { connect, parseBootstrap } from './connect.ts'
+export { CrashRestartTrial } from './crash-restart.ts'
 export {
   committedOffsets,
   GroupLoad,
@@ -16,7 +25,6 @@ export {
   type GroupProtocol,
 } from './groups/group-load.ts'
 export type { LoadObserver, MemberCommit } from './groups/member-load.ts'
-export { formatHtml } from './html-report.ts'
 export {
   BAD_PEERS,
   type BadPeerKind,
@@ -24,16 +32,16 @@ export {
   type BadPeersOptions,
 } from './isolation/bad-peers.ts'
 export { type Disturbed, type IsolationBroker, IsolationRun } from './isolation/isolation.ts'
+export { machineLoad, sampleMachine } from './machine-load.ts'
 export { localPageCache } from './page-cache.ts'
 export { readUsage, type Usage } from './process-usage.ts'
 export { formatReport } from './report.ts'
 export { medianOf, resultOf, resultOfTime, type ScenarioResult } from './results.ts'
+export { type BenchResult, benchResult, runRounds } from './rounds.ts'
 export {
   ACL_TARGET,
   type BenchOptions,
   type BenchReport,
-  type BenchResult,
-  benchResult,
   runBench,
 } from './run-bench.ts'
 export type { BenchTarget } from './scenario-run.ts'

@@ -17,14 +17,32 @@ export function readUsage(pids: readonly number[]): Usage {
   let residentBytes = 0
   let peakResidentBytes = 0
   for (const pid of pids) {
-    const stat = readProc(`/proc/${pid}/stat`)
-    // The name is in parentheses and may contain anything; utime and stime are fields 14 and 15.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-    cpuSeconds += (Number(fields[11] ?? 0) + Number(fields[12] ?? 0)) / ticks()
+    cpuSeconds += (readProcessTimes(pid)?.ownTicks ?? 0) / ticks()
     residentBytes += readProcBytes(`/proc/${pid}/status`, 'VmRSS')
     peakResidentBytes += readProcBytes(`/proc/${pid}/status`, 'VmHWM')
   }
   return { cpuSeconds, residentBytes, peakResidentBytes }
+}
+
+export interface ProcessTimes {
+  readonly pid: number
+  readonly parentPid: number
+  readonly name: string
+  readonly ownTicks: number
+  /** The CPU time of the children that have ended. */
+  readonly childTicks: number
+}
+
+/** Null if the process has ended. */
+export function readProcessTimes(pid: number): ProcessTimes | null {
+  // The name is in parentheses and may contain anything. The times are fields 14 to 17.
+  const match = /\((.*)\) (.*)/s.exec(readProc(`/proc/${pid}/stat`))
+  if (match === null) return null
+  const [, name = '', rest = ''] = match
+  const fields = rest.split(' ')
+  const field = (number: number) => Number(fields[number - 3])
+  const ownTicks = field(14) + field(15)
+  return { pid, parentPid: field(4), name, ownTicks, childTicks: field(16) + field(17) }
 }
 
 /** The value of a line `NAME: 123 kB`, in bytes. */
@@ -32,7 +50,7 @@ export function readProcBytes(path: string, name: string): number {
   return Number(new RegExp(`^${name}:\\s+(\\d+) kB`, 'm').exec(readProc(path))?.[1] ?? 0) * 1024
 }
 
-function readProc(path: string): string {
+export function readProc(path: string): string {
   try {
     return readFileSync(path, 'utf8')
   } catch {

@@ -32,6 +32,7 @@ export class ProduceLoad {
   readonly #due: number[] = []
   #nextRequest = 0
   #nextDueMs = 0
+  #isServed = false
   #isRunning = false
   #isClosed = false
 
@@ -50,6 +51,11 @@ export class ProduceLoad {
 
   get inFlight(): number {
     return this.#due.length
+  }
+
+  /** Whether the broker has accepted a request. */
+  get isServed(): boolean {
+    return this.#isServed
   }
 
   start(): void {
@@ -118,6 +124,7 @@ export class ProduceLoad {
     const dueMs = this.#due.shift() ?? nowMs
     const { error, baseOffset } = readProduceAnswer(frame)
     if (!this.#meter.accept(error, 'produce')) return
+    this.#isServed = true
     this.#meter.requests++
     this.#meter.bytes += this.#options.payloadBytes
     this.#meter.latency.record(nowMs - dueMs)

@@ -1,32 +1,29 @@
 // Prints a report as a table.
 
-import type { BenchReport, BenchResult } from './run-bench.ts'
+import { formatRatio, ratioOf } from './comparison.ts'
+import type { ScenarioResult } from './results.ts'
+import type { BenchResult } from './rounds.ts'
+import type { BenchReport } from './run-bench.ts'
 
-interface Column {
-  readonly title: string
-  readonly text: (result: BenchResult) => string
-}
-
-const COLUMNS: readonly Column[] = [
-  { title: 'broker', text: result => result.target },
-  { title: 'MB/s', text: result => number(result.median.megabytesPerSecond) },
-  { title: 'requests/s', text: result => number(result.median.requestsPerSecond) },
-  { title: 'CPU s/GB', text: result => number(result.median.cpuSecondsPerGb) },
-  { title: 'CPU us/req', text: result => number(result.median.cpuMicrosPerRequest) },
-  { title: 'p50 us', text: result => number(result.median.latency.p50Us) },
-  { title: 'p99 us', text: result => number(result.median.latency.p99Us) },
-  { title: 'p99.9 us', text: result => number(result.median.latency.p999Us) },
-  { title: 'RSS MB', text: result => number(result.median.residentBytes / 1e6) },
+const COLUMNS: readonly (readonly [string, (round: ScenarioResult) => number])[] = [
+  ['MB/s', round => round.megabytesPerSecond],
+  ['requests/s', round => round.requestsPerSecond],
+  ['CPU s/GB', round => round.cpuSecondsPerGb],
+  ['CPU us/req', round => round.cpuMicrosPerRequest],
+  ['p50 us', round => round.latency.p50Us],
+  ['p99 us', round => round.latency.p99Us],
+  ['p99.9 us', round => round.latency.p999Us],
+  ['RSS MB', round => round.residentBytes / 1e6],
+  // Only for scenarios that measure one time.
+  ['CPU s', round => (round.bytes + round.requests === 0 ? round.cpuSeconds : 0)],
 ]
 
-/**
- * One line per scenario and broker; with two brokers also a line with the ratios, first to second.
- */
+/** Prints a line for each scenario and broker, and the ratios of the first broker to each other one. */
 export function formatReport(report: BenchReport): string {
   const { machine, rounds, seconds, partitions, replicationFactor } = report
   const lines = [
     `${report.startedAt.slice(0, 10)}, ${machine.cores} cores (${machine.cpu}), Node ${machine.node};`,
-    `median of ${rounds} round${rounds === 1 ? '' : 's'} of ${seconds} s, ${partitions} partitions, replication factor ${replicationFactor}`,
+    `median of ${rounds} round${rounds === 1 ? '' : 's'} of ${seconds} s, ${partitions} partitions and replication factor ${replicationFactor} unless a scenario sets them`,
     '',
   ]
   const names = [...new Set(report.results.map(result => result.scenario))]
@@ -38,35 +35,27 @@ export function formatReport(report: BenchReport): string {
 }
 
 function table(results: readonly BenchResult[]): string[] {
-  const rows = [COLUMNS.map(column => column.title)]
-  for (const result of results) rows.push(COLUMNS.map(column => column.text(result)))
-  const [first, second] = results
-  if (first !== undefined && second !== undefined && results.length === 2) {
-    rows.push(ratios(first, second))
+  const [first, ...others] = results
+  const rows = [
+    ['broker', ...COLUMNS.map(([title]) => title)],
+    ...results.map(({ target, median }) => [
+      target,
+      ...COLUMNS.map(([, of]) => number(of(median))),
+    ]),
+  ]
+  for (const other of others) {
+    const ratios = COLUMNS.map(([, of]) => formatRatio(first ? ratioOf(first, other, of) : null))
+    rows.push([`ratio to ${other.target}`, ...ratios.map(text => text.split(' ')[0] ?? '')])
+    if (other.rounds.length > 1)
+      rows.push(['  range', ...ratios.map(text => text.split(' ')[1] ?? '-')])
   }
-  const widths = COLUMNS.map((_, i) => Math.max(...rows.map(row => row[i]?.length ?? 0)))
+  const widths = (rows[0] ?? []).map((_, i) => Math.max(...rows.map(row => row[i]?.length ?? 0)))
   return rows.map(row =>
     row
       .map((cell, i) => (i === 0 ? cell.padEnd(widths[i] ?? 0) : cell.padStart(widths[i] ?? 0)))
       .join('  ')
       .trimEnd(),
   )
-}
-
-function ratios(first: BenchResult, second: BenchResult): string[] {
-  const a = first.median
-  const b = second.median
-  const pairs: [number, number][] = [
-    [a.megabytesPerSecond, b.megabytesPerSecond],
-    [a.requestsPerSecond, b.requestsPerSecond],
-    [a.cpuSecondsPerGb, b.cpuSecondsPerGb],
-    [a.cpuMicrosPerRequest, b.cpuMicrosPerRequest],
-    [a.latency.p50Us, b.latency.p50Us],
-    [a.latency.p99Us, b.latency.p99Us],
-    [a.latency.p999Us, b.latency.p999Us],
-    [a.residentBytes, b.residentBytes],
-  ]
-  return ['ratio', ...pairs.map(([x, y]) => (y === 0 ? '-' : `${(x / y).toFixed(2)}x`))]
 }
 
 /** Three significant digits with thousands separators; empty if unknown. */

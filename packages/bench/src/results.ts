@@ -9,14 +9,20 @@ export interface ScenarioResult extends Counts {
   readonly requestsPerSecond: number
   /** Payload in 10^6 bytes. */
   readonly megabytesPerSecond: number
+  readonly cpuSeconds: number
   readonly cpuSecondsPerGb: number
   readonly cpuMicrosPerRequest: number
   readonly residentBytes: number
   readonly peakResidentBytes: number
+  /** The round ended early, because its backlog was nearly consumed. */
+  readonly hasRunOut?: boolean
 }
 
 /** Zero means unknown. */
 export const NO_LATENCY: LatencySummary = { p50Us: 0, p90Us: 0, p99Us: 0, p999Us: 0, maxUs: 0 }
+
+/** The usage of processes before they start. */
+export const NO_USAGE: Usage = { cpuSeconds: 0, residentBytes: 0, peakResidentBytes: 0 }
 
 export function resultOf(
   counts: Counts,
@@ -30,6 +36,7 @@ export function resultOf(
     seconds,
     requestsPerSecond: counts.requests / seconds,
     megabytesPerSecond: counts.bytes / seconds / 1e6,
+    cpuSeconds,
     cpuSecondsPerGb: counts.bytes === 0 ? 0 : cpuSeconds / (counts.bytes / 1e9),
     cpuMicrosPerRequest: counts.requests === 0 ? 0 : (cpuSeconds * 1e6) / counts.requests,
     residentBytes: after.residentBytes,
@@ -63,6 +70,7 @@ export function medianOf(results: readonly ScenarioResult[]): ScenarioResult {
     seconds: of(result => result.seconds),
     requestsPerSecond: of(result => result.requestsPerSecond),
     megabytesPerSecond: of(result => result.megabytesPerSecond),
+    cpuSeconds: of(result => result.cpuSeconds),
     cpuSecondsPerGb: of(result => result.cpuSecondsPerGb),
     cpuMicrosPerRequest: of(result => result.cpuMicrosPerRequest),
     residentBytes: of(result => result.residentBytes),

@@ -16,6 +16,8 @@ import { TransactionLoad } from './transaction-load.ts'
 
 /** Usually one connection. */
 export interface Load {
+  /** False while a producer waits for its first success. */
+  readonly isServed?: boolean
   start(): void | Promise<void>
   stop(): void | Promise<void>
   close(): void

@@ -1,4 +1,4 @@
-// Runs one scenario once on one target, on its own topic: warm up, measure, clean up.
+// Runs one scenario on one target, on topics of its own.
 
 import { clientSecurityOf, secureEnv } from '@weir/client'
 import type { Env } from '@weir/core'
@@ -12,6 +12,7 @@ import type { PageCache } from './page-cache.ts'
 import { readUsage } from './process-usage.ts'
 import { timeRestart } from './restart-time.ts'
 import { resultOf, resultOfTime, type ScenarioResult } from './results.ts'
+import type { Trial } from './rounds.ts'
 import { drain, type Load, ScenarioLoads } from './scenario-loads.ts'
 import { type GroupsShape, LATER_TARGET, type Scenario } from './scenarios.ts'
 import { registerSchema } from './schema-registration.ts'
@@ -20,8 +21,13 @@ import { registerSchema } from './schema-registration.ts'
 const IDLE_SECONDS = 5
 /** Requests of this size fill the page cache within seconds. */
 const BULK_REQUEST_BYTES = 10_000
-/** The part of a limited run's bytes that its warm-up may take. */
-const WARMUP_SHARE = 0.1
+/** New connections run for this long before a round is measured. */
+const LEAD_IN_MS = 200
+/** The part of a limited run's bytes that its lead-in may take. */
+const LEAD_IN_SHARE = 0.1
+/** The time that the partitions of a new topic may need until they accept records. */
+const READY_TIMEOUT_MS = 60_000
+const STEP_MS = 50
 /** Some partitions are empty before others. */
 const BACKLOG_SHARE = 0.8
 
@@ -38,8 +44,6 @@ export interface BenchTarget {
 }
 
 export interface RunOptions {
-  readonly seconds: number
-  readonly warmupSeconds: number
   readonly partitions: number
   readonly replicationFactor: number
   /** Only if the brokers run on this machine, and delete files at once. */
@@ -47,36 +51,70 @@ export interface RunOptions {
 }
 
 /**
- * Where a run may end early, the warm-up consists of whole runs. These also leave each broker memory that
- * was just in use: in a virtual machine, other memory costs five times as much.
+ * Where it is possible, the warm-up and all rounds use one topic. Bulk writes and loads that consume a
+ * backlog need a new topic for each round, so their warm-up consists of whole rounds. These also leave each
+ * broker memory that was just in use: in a virtual machine, other memory costs five times as much.
  */
-export async function runScenario(
-  env: Env,
-  options: RunOptions,
-  target: BenchTarget,
-  scenario: Scenario,
-): Promise<ScenarioResult> {
-  const maxBytes = maxBytesOf(scenario, options)
-  let warmupSeconds = Number.isFinite(maxBytes) ? options.warmupSeconds : 0
-  for (;;) {
-    await options.pageCache?.untilClean()
-    const result = await new ScenarioRun(env, { ...options, maxBytes }, target, scenario).run()
-    if (warmupSeconds <= 0) return result
-    warmupSeconds -= result.seconds
+export class ScenarioTrial implements Trial {
+  readonly target: string
+  readonly #pageCache: PageCache | undefined
+  readonly #newRun: () => ScenarioRun
+  readonly #keepsTopic: boolean
+  readonly #isCold: boolean
+  #run: ScenarioRun | null = null
+
+  constructor(env: Env, options: RunOptions, target: BenchTarget, scenario: Scenario) {
+    const maxBytes = maxBytesOf(scenario, options)
+    this.target = target.name
+    this.#pageCache = options.pageCache
+    this.#newRun = () => new ScenarioRun(env, { ...options, maxBytes }, target, scenario)
+    this.#keepsTopic =
+      ['produce', 'fetch', 'transactions'].includes(scenario.kind) && !Number.isFinite(maxBytes)
+    this.#isCold = scenario.kind === 'restart'
+  }
+
+  async warmUp(seconds: number): Promise<number> {
+    let doneSeconds = 0
+    while (doneSeconds < seconds && !this.#isCold) {
+      doneSeconds += (await this.measure(Math.max(seconds - doneSeconds, STEP_MS / 1_000))).seconds
+    }
+    return doneSeconds
+  }
+
+  async measure(seconds: number): Promise<ScenarioResult> {
+    if (this.#run === null) {
+      await this.#pageCache?.untilClean()
+      this.#run = this.#newRun()
+    }
+    const result = await this.#run.measure(seconds)
+    if (this.#keepsTopic) await this.#pageCache?.sync()
+    else await this.close()
+    return result
+  }
+
+  async close(): Promise<void> {
+    const run = this.#run
+    this.#run = null
+    await run?.deleteTopics()
   }
 }
 
-/** Bulk writes end before the page cache is full, and a share group before its backlog is empty. */
+function consumesBacklog({ kind, queue }: Scenario): boolean {
+  return kind === 'share' || queue?.othersEveryMs === null
+}
+
+/** Bulk writes end before the page cache is full, and consumers before their backlog is empty. */
 function maxBytesOf(scenario: Scenario, options: RunOptions): number {
   const { kind, recordCount, recordBytes, loadedBytes } = scenario
-  if (kind === 'share') return loadedBytes * partitionsOf(scenario, options) * BACKLOG_SHARE
+  if (consumesBacklog(scenario))
+    return loadedBytes * partitionsOf(scenario, options) * BACKLOG_SHARE
   const isBulk = kind === 'produce' && recordCount * recordBytes >= BULK_REQUEST_BYTES
   if (!isBulk || options.pageCache === undefined) return Number.POSITIVE_INFINITY
   return options.pageCache.bytes / options.replicationFactor
 }
 
 interface LimitedRun extends RunOptions {
-  /** The run ends early after this much payload, warm-up included. */
+  /** The run ends early after this much payload, lead-in included. */
   readonly maxBytes: number
 }
 
@@ -87,6 +125,7 @@ class ScenarioRun {
   readonly #scenario: Scenario
   readonly #topic: TopicShape
   readonly #meter = new Meter()
+  #source: ScenarioLoads | null = null
 
   constructor(env: Env, options: LimitedRun, target: BenchTarget, scenario: Scenario) {
     const { tls } = target
@@ -103,22 +142,11 @@ class ScenarioRun {
     }
   }
 
-  /**
-   * If the measurement fails, that error is reported, even if the topics cannot be deleted either.
-   */
-  async run(): Promise<ScenarioResult> {
-    await this.#ask(async admin => {
-      for (const topic of this.#topics) await admin.createTopic(topic)
-    })
-    let result: ScenarioResult
-    try {
-      result = await this.#measure(await this.#ask(admin => this.#loadsOf(admin)))
-    } catch (error) {
-      await this.#deleteTopics().catch(() => undefined)
-      throw error
-    }
-    await this.#deleteTopics()
-    return result
+  async measure(seconds: number): Promise<ScenarioResult> {
+    this.#source ??= await this.#prepare()
+    if (this.#scenario.kind === 'rebalance') return await this.#measureRebalance()
+    if (this.#scenario.kind === 'restart') return await this.#measureRestart()
+    return await this.#measureLoads(await this.#loads(this.#source), seconds)
   }
 
   get #topics(): readonly TopicShape[] {
@@ -126,7 +154,7 @@ class ScenarioRun {
     return [{ ...this.#topic, name: LATER_TARGET, partitions: 1, configs: {} }, this.#topic]
   }
 
-  #deleteTopics(): Promise<void> {
+  deleteTopics(): Promise<void> {
     return this.#ask(async admin => {
       for (const { name } of this.#topics) await admin.deleteTopic(name)
     })
@@ -142,35 +170,51 @@ class ScenarioRun {
     }
   }
 
-  async #loadsOf(admin: Admin): Promise<ScenarioLoads> {
-    const place = { topic: this.#topic, leaders: await admin.leaders(this.#topic) }
-    const loads = new ScenarioLoads(this.#env, this.#scenario, place, this.#meter)
-    if (this.#scenario.hasSchema) {
-      loads.nameSchema(await registerSchema(this.#env, admin, this.#topic.name))
-    }
-    return loads
+  async #prepare(): Promise<ScenarioLoads> {
+    const source = await this.#ask(async admin => {
+      for (const topic of this.#topics) await admin.createTopic(topic)
+      const place = { topic: this.#topic, leaders: await admin.leaders(this.#topic) }
+      const loads = new ScenarioLoads(this.#env, this.#scenario, place, this.#meter)
+      if (this.#scenario.hasSchema) {
+        loads.nameSchema(await registerSchema(this.#env, admin, this.#topic.name))
+      }
+      return loads
+    })
+    if (this.#scenario.loadedBytes > 0) await source.fill()
+    return source
   }
 
-  async #measure(source: ScenarioLoads): Promise<ScenarioResult> {
-    if (this.#scenario.kind === 'rebalance') return await this.#measureRebalance()
-    if (this.#scenario.loadedBytes > 0) await source.fill()
-    if (this.#scenario.kind === 'restart') return await this.#measureRestart()
-    const loads = await this.#loads(source)
+  async #measureLoads(loads: readonly Load[], wantedSeconds: number): Promise<ScenarioResult> {
     try {
       for (const load of loads) await load.start()
-      const { maxBytes } = this.#options
-      await this.#wait(this.#options.warmupSeconds * 1_000, maxBytes * WARMUP_SHARE)
+      await this.#leadIn(loads)
       this.#meter.reset()
       const before = readUsage(this.#target.pids)
       const startMs = this.#env.clock.monotonicMs()
-      await this.#wait(this.#options.seconds * 1_000, maxBytes * (1 - WARMUP_SHARE))
+      const maxBytes = this.#options.maxBytes * (1 - LEAD_IN_SHARE)
+      await this.#wait(wantedSeconds * 1_000, maxBytes)
       const seconds = (this.#env.clock.monotonicMs() - startMs) / 1_000
       const counts = this.#meter.counts()
-      return resultOf(counts, seconds, before, readUsage(this.#target.pids))
+      const result = resultOf(counts, seconds, before, readUsage(this.#target.pids))
+      const hasRunOut = consumesBacklog(this.#scenario) && counts.bytes >= maxBytes
+      return hasRunOut ? { ...result, hasRunOut } : result
     } finally {
       for (const load of loads) await load.stop()
       await drain(this.#env, loads, this.#meter)
       for (const load of loads) load.close()
+    }
+  }
+
+  /** Runs until every producer is served and no request is refused any more. */
+  async #leadIn(loads: readonly Load[]): Promise<void> {
+    const endMs = this.#env.clock.monotonicMs() + READY_TIMEOUT_MS
+    await this.#wait(LEAD_IN_MS, this.#options.maxBytes * LEAD_IN_SHARE)
+    while (this.#meter.refusedCount > 0 || loads.some(load => load.isServed === false)) {
+      if (this.#env.clock.monotonicMs() > endMs) {
+        throw new BenchError(`${this.#topic.name} is not served after ${READY_TIMEOUT_MS} ms`)
+      }
+      this.#meter.refusedCount = 0
+      await this.#wait(LEAD_IN_MS)
     }
   }
 
@@ -213,7 +257,7 @@ class ScenarioRun {
     for (;;) {
       const leftMs = endMs - this.#env.clock.monotonicMs()
       if (leftMs <= 0 || this.#meter.bytes >= maxBytes) return
-      await this.#env.clock.sleep(Math.min(leftMs, 50))
+      await this.#env.clock.sleep(Math.min(leftMs, STEP_MS))
       if (this.#meter.error !== null) {
         throw new BenchError(`${this.#scenario.name} on ${this.#target.name}: ${this.#meter.error}`)
       }

@@ -8,7 +8,7 @@ import { metadataApi } from '@weir/protocol'
 import { BenchError } from './bench-error.ts'
 import { connect, parseBootstrap } from './connect.ts'
 import { readUsage } from './process-usage.ts'
-import { resultOfTime, type ScenarioResult } from './results.ts'
+import { NO_USAGE, resultOfTime, type ScenarioResult } from './results.ts'
 
 /** Processes that were just started. */
 export interface LaunchedBroker {
@@ -18,7 +18,9 @@ export interface LaunchedBroker {
   readonly pids: readonly number[]
   /** Why a process has ended; null while all of them run. */
   whyEnded(): string | null
-  /** Resolves when all processes have ended. */
+  /** Ends all processes with SIGKILL, and keeps their data. */
+  kill(): Promise<void>
+  /** Resolves when all processes have ended and their data is deleted. */
   stop(): Promise<void>
 }
 
@@ -37,9 +39,9 @@ export async function timeStart(
   try {
     await untilAnswering(env, broker)
     const milliseconds = env.clock.monotonicMs() - startMs
-    const atAnswer = readUsage(broker.pids)
+    const { cpuSeconds } = readUsage(broker.pids)
     await env.clock.sleep(idleSeconds * 1_000)
-    return resultOfTime(milliseconds, atAnswer, readUsage(broker.pids))
+    return resultOfTime(milliseconds, NO_USAGE, { ...readUsage(broker.pids), cpuSeconds })
   } finally {
     await broker.stop()
   }

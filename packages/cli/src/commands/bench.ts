@@ -29,7 +29,11 @@ export const benchCommand = defineCommand({
     ...jsonOption,
     rounds: { type: 'number', default: 1, describe: 'How often; the median counts' },
     seconds: { type: 'number', default: 4, describe: 'Length of a measurement' },
-    warmup: { type: 'number', default: 1, describe: 'Seconds before it' },
+    warmup: {
+      type: 'number',
+      default: 1,
+      describe: 'Seconds of the same load before the first round',
+    },
     partitions: { type: 'number', default: 6, describe: 'Partitions of the topics that it makes' },
     replication: { type: 'number', default: 1, describe: 'Their replication factor' },
     pid: {

@@ -4,8 +4,9 @@ import { execFile, spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { CLIENT_CACHE, kafkaClassPath } from '../scripts/lib/kafka-peer.mjs'
-import { ROOT } from '../scripts/prepare.mjs'
+import * as bench from '../../packages/bench/dist/index.js'
+import { CLIENT_CACHE, kafkaClassPath } from '../../scripts/lib/kafka-peer.mjs'
+import { ROOT } from '../../scripts/prepare.mjs'
 
 const RECORD_BYTES = 1_000
 const TOOL_TIMEOUT_MS = 600_000
@@ -13,17 +14,17 @@ const MODES = ['produce', 'consume']
 const run = promisify(execFile)
 
 /**
- * Results of every client on every target, in the shape of runBench: `bench` is packages/bench. Each
+ * Results of every client on every target, in the shape of runBench. In each
  * round a client produces `records` records to a topic of its own and consumes them again.
  */
-export async function measureClients(env, bench, options) {
-  const clients = [javaClient(bench), librdkafkaClient(bench)].filter(client => client !== null)
+export async function measureClients(env, options) {
+  const clients = [javaClient(), librdkafkaClient()].filter(client => client !== null)
   const rounds = new Map()
   for (let round = 1; round <= options.rounds; round++) {
     for (const client of clients) {
       for (const target of options.targets) {
         console.error(`round ${round}/${options.rounds}: ${client.name} on ${target.name}`)
-        const results = await measureClient(env, bench, { ...options, client, target })
+        const results = await measureClient(env, { ...options, client, target })
         for (const mode of MODES) {
           const key = `${client.name}-${mode} ${target.name}`
           rounds.set(key, [...(rounds.get(key) ?? []), results[mode]])
@@ -45,7 +46,7 @@ export async function measureClients(env, bench, options) {
   return results
 }
 
-async function measureClient(env, bench, { client, target, records, signal, ...shape }) {
+async function measureClient(env, { client, target, records, signal, ...shape }) {
   const admin = await bench.Admin.connect(env, target.bootstrap)
   const { partitions, replicationFactor } = shape
   const name = `weir-bench-${client.name}-${env.random.u32().toString(36)}`
@@ -57,7 +58,7 @@ async function measureClient(env, bench, { client, target, records, signal, ...s
     for (const mode of MODES) {
       const { command, args, figures } = client[mode](target.bootstrap, name, records)
       const before = bench.readUsage(target.pids)
-      const { stdout } = await tool(bench, command, args, signal)
+      const { stdout } = await tool(command, args, signal)
       const usage = { before, after: bench.readUsage(target.pids) }
       const wanted = { records, recordBytes: RECORD_BYTES }
       results[mode] = bench.clientResult(figures(stdout), wanted, usage)
@@ -69,7 +70,7 @@ async function measureClient(env, bench, { client, target, records, signal, ...s
   }
 }
 
-async function tool(bench, command, args, signal) {
+async function tool(command, args, signal) {
   try {
     return await run(command, args, { timeout: TOOL_TIMEOUT_MS, killSignal: 'SIGKILL', signal })
   } catch (error) {
@@ -77,7 +78,7 @@ async function tool(bench, command, args, signal) {
   }
 }
 
-function javaClient(bench) {
+function javaClient() {
   const classPath = kafkaClassPath()
   if (classPath === null || spawnSync('java', ['-version']).status !== 0) {
     console.error('no Java or no Kafka jars: without the Java client')
@@ -105,7 +106,7 @@ function javaClient(bench) {
   }
 }
 
-function librdkafkaClient(bench) {
+function librdkafkaClient() {
   const python = join(CLIENT_CACHE, 'python', 'bin', 'python')
   if (!existsSync(python) || spawnSync(python, ['-c', 'import confluent_kafka']).status !== 0) {
     console.error(`no confluent_kafka for ${python}: without librdkafka`)

@@ -5,27 +5,25 @@ import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePort } from '../scripts/lib/free-port.mjs'
-import { DELETE_AT_ONCE, prepareKafkaNodes } from '../scripts/lib/kafka-peer.mjs'
-import { startArguments } from '../scripts/lib/node-process.mjs'
+import { freePort } from '../../scripts/lib/free-port.mjs'
+import { DELETE_AT_ONCE, prepareKafkaNodes } from '../../scripts/lib/kafka-peer.mjs'
+import { startArguments } from '../../scripts/lib/node-process.mjs'
 
 /** Everything a cluster needs is prepared first, so that its start can be timed alone. */
 export class BenchBrokers {
   #directory
-  #nodeCount
   #children = []
   #preparedCount = 0
   #madeKeys = null
 
-  constructor(directory, nodeCount) {
+  constructor(directory) {
     this.#directory = directory
-    this.#nodeCount = nodeCount
   }
 
-  /** `settings` are NAME=VALUE. */
-  async prepareWeir({ name = 'weir', settings = [] } = {}) {
+  /** `settings` are NAME=VALUE. `program` is the `weir` program, by default that of this checkout. */
+  async prepareWeir({ name = 'weir', nodes: nodeCount = 1, program, settings = [] } = {}) {
     const directory = this.#newDirectory('weir')
-    const ids = Array.from({ length: this.#nodeCount }, (_, i) => i + 1)
+    const ids = Array.from({ length: nodeCount }, (_, i) => i + 1)
     const ports = []
     for (const id of ids) {
       const [port, controllerPort, tlsPort] = [await freePort(), await freePort(), await freePort()]
@@ -43,17 +41,17 @@ export class BenchBrokers {
         ...settings,
       ]
       const flags = { 'node-id': id, voters, 'data-dir': join(directory, String(id)), http: 'off' }
-      return { command: process.execPath, args: startArguments(flags, given) }
+      return { command: process.execPath, args: startArguments(flags, given, program) }
     })
     const tls = { bootstrap: addresses(ports.map(({ tlsPort }) => tlsPort)), ca: keys.ca }
     return { name, directory, ports: ports.map(({ port }) => port), commands, tls }
   }
 
   /** Null, after a line that says so, where the jars are missing. */
-  async prepareKafka() {
+  async prepareKafka(nodeCount = 1) {
     const directory = this.#newDirectory('kafka')
     const keys = await this.#keys()
-    const nodes = await prepareKafkaNodes(directory, this.#nodeCount, keys.file)
+    const nodes = await prepareKafkaNodes(directory, nodeCount, keys.file)
     if (nodes === null) return null
     const commands = nodes.map(({ args }) => ({ command: 'java', args }))
     const tls = { bootstrap: addresses(nodes.map(({ tlsPort }) => tlsPort)), ca: keys.ca }
@@ -96,6 +94,7 @@ export class BenchBrokers {
         await end('SIGTERM')
         nodes = begin()
       },
+      kill: () => end('SIGKILL'),
       stop: async () => {
         await end('SIGKILL')
         rmSync(directory, { recursive: true, force: true, maxRetries: 5 })
@@ -111,7 +110,7 @@ export class BenchBrokers {
   async #keys() {
     if (this.#madeKeys === null) {
       // A fresh clone is built after this file was loaded.
-      const security = await import('../packages/security/dist/index.js')
+      const security = await import('../../packages/security/dist/index.js')
       const { createAuthority, createCertificate } = security
       const request = () => ({ fromMs: Date.now(), days: 2, serial: randomBytes(15) })
       const authority = createAuthority({ ...request(), name: 'bench', hosts: [] })
