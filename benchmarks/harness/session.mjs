@@ -156,7 +156,7 @@ export class Session {
       close: async () => {},
     }))
     const title = 'start from the package on empty data, until Metadata is served'
-    return bench.runRounds({ name: 'start', title }, trials, this.#options)
+    return bench.runRounds({ name: 'start', title }, trials, { ...this.#options, warmupSeconds: 0 })
   }
 
   async #restarts(row) {
@@ -174,6 +174,9 @@ export class Session {
     }
     await pageCache.sync()
     const title = `restart after kill -9, until ${restartPartitions.toLocaleString('en-US')} partitions serve their records`
-    return await bench.runRounds({ name: 'restart', title }, trials, this.#options)
+    return await bench.runRounds({ name: 'restart', title }, trials, {
+      ...this.#options,
+      warmupSeconds: 0,
+    })
   }
 }

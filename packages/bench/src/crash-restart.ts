@@ -17,6 +17,8 @@ const RECORD_BYTES = 1_000
 const TIMEOUT_MS = 300_000
 /** More frequent requests would take CPU time from the starting broker. */
 const POLL_MS = 25
+/** A refused write to many partitions is expensive, and would slow down their creation. */
+const CREATION_POLL_MS = 500
 
 interface Topic {
   readonly name: string
@@ -49,7 +51,7 @@ export class CrashRestartTrial implements Trial {
       await admin.createTopic({ name, partitions, replicationFactor: 1, configs: {} })
       const topic = { name, newest: new Array<number>(partitions).fill(0) }
       this.#topics.push(topic)
-      await this.#until(broker, connection => this.#write(connection, topic))
+      await this.#until(broker, connection => this.#write(connection, topic), CREATION_POLL_MS)
     }
     admin.close()
     await broker.kill()
@@ -89,6 +91,7 @@ export class CrashRestartTrial implements Trial {
   async #until(
     broker: LaunchedBroker,
     attempt: (connection: Connection) => Promise<string | null>,
+    pollMs = POLL_MS,
   ): Promise<void> {
     const { clock } = this.#env
     const endMs = clock.monotonicMs() + TIMEOUT_MS
@@ -107,7 +110,7 @@ export class CrashRestartTrial implements Trial {
       if (problem === null) return
       const why = broker.whyEnded() ?? (clock.monotonicMs() > endMs ? problem : null)
       if (why !== null) throw new BenchError(`${this.target} does not serve its partitions: ${why}`)
-      await clock.sleep(POLL_MS)
+      await clock.sleep(pollMs)
     }
   }
 

@@ -10,6 +10,9 @@ import { FrameSplitter } from '@weir/protocol'
 import type { Meter } from './meter.ts'
 import { readProduceAnswer } from './requests.ts'
 
+/** Refused requests without a pause would slow down a broker that is still creating the partitions. */
+const RETRY_MS = 100
+
 export interface ProduceLoadOptions {
   /** The requests, sent in turn. */
   readonly requests: readonly Buffer[]
@@ -117,7 +120,13 @@ export class ProduceLoad {
     })
     if (!isSound) this.#meter.error ??= 'the broker does not speak the Kafka protocol'
     const isPaced = this.#options.requestsPerSecond !== null
-    if (this.#isRunning && !isPaced && this.#meter.error === null) this.#send(answered, nowMs)
+    if (!this.#isRunning || isPaced || this.#meter.error !== null) return
+    if (this.#isServed) this.#send(answered, nowMs)
+    else this.#env.clock.after(RETRY_MS, () => this.#retry(answered))
+  }
+
+  #retry(count: number): void {
+    if (this.#isRunning && !this.#isClosed) this.#send(count, this.#env.clock.monotonicMs())
   }
 
   #count(frame: Buffer, nowMs: number): void {
