@@ -45,6 +45,7 @@ class YargsProgram {
 
   async parse(words: readonly string[]): Promise<ParsedLine> {
     const parser = this.#buildParser(words)
+    skipHelpCache(parser)
     const { path, command } = this.#options
     const marked = command === undefined ? [...words] : markLiterals(words, path, command)
     await parser.parseAsync(marked, {}, (_error: unknown, _argv: unknown, output: string) => {
@@ -180,6 +181,16 @@ class YargsProgram {
       near === null ? `there are ${names.join(', ')}` : `did you mean '${prefix} ${near}'?`
     return `'${prefix}' has no command '${word}': ${advice}`
   }
+}
+
+interface YargsInside {
+  getInternalMethods?(): { getUsageInstance(): { cacheHelpMessage(): void } }
+}
+
+/** yargs lays out a command's help before each run, in case the handler shows it. That takes 30 ms, and ours never do. */
+function skipHelpCache(parser: Argv): void {
+  const usage = (parser as YargsInside).getInternalMethods?.().getUsageInstance()
+  if (usage !== undefined) usage.cacheHelpMessage = () => undefined
 }
 
 function missingCommand(words: readonly string[], nodes: readonly CommandNode[]): string {
