@@ -56,6 +56,7 @@ export class LeaderState {
   #isr: readonly number[]
   #partitionEpoch: number
   #proposal: Proposal | null = null
+  #minInsync = 0
   #refusedMs = Number.NEGATIVE_INFINITY
 
   constructor(options: LeaderOptions, image: PartitionImage) {
@@ -207,11 +208,13 @@ export class LeaderState {
     this.#proposal = null
   }
 
-  get #minInsync(): number {
-    return Math.min(this.#options.minInsyncReplicas(), this.#image.replicas.length)
+  /** Call it when min.insync.replicas has changed. */
+  readMinInsync(): void {
+    this.#minInsync = Math.min(this.#options.minInsyncReplicas(), this.#image.replicas.length)
   }
 
   #takeFollowers(): void {
+    this.readMinInsync()
     const { replicas, isr } = this.#image
     const known = this.#followers
     const isSame =

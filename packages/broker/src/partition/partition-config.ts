@@ -65,8 +65,16 @@ export function throttledReplicas(elements: readonly string[]): ThrottledReplica
   return elements[0] === '*' ? 'all' : new Set(elements)
 }
 
-/** The options for validating produced records. */
+const VALIDATIONS = new WeakMap<PartitionConfig, RecordValidationOptions>()
+
+/** The options for validating produced records. The partitions of a topic share them. */
 export function validationOptions(config: PartitionConfig): RecordValidationOptions {
+  const options = VALIDATIONS.get(config) ?? newValidationOptions(config)
+  VALIDATIONS.set(config, options)
+  return options
+}
+
+function newValidationOptions(config: PartitionConfig): RecordValidationOptions {
   const { schemaRules: rules, dedup, scheduleTo } = config
   // These look into the records, which have to be whole for that.
   const readsRecords = rules !== null || dedup !== null || scheduleTo !== null

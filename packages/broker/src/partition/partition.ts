@@ -123,6 +123,9 @@ export class Partition implements LogListener {
     this.#appendQueue ??= new AppendQueue(this.#env, this, this.#options.turns)
     return this.#appendQueue
   }
+  get hasQueuedAppends(): boolean {
+    return this.#appendQueue?.isBusy === true
+  }
   /** The ids that were seen lately; null for topics without weir.dedup.by. */
   get dedup(): DedupWindow | null {
     const rules = this.#config.dedup
@@ -229,6 +232,7 @@ export class Partition implements LogListener {
     }
     this.#config = config
     this.#validation = null
+    this.#leader?.readMinInsync()
     // A smaller ISR may be sufficient now.
     this.#onIsrChange()
   }

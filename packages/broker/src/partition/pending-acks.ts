@@ -1,6 +1,5 @@
-// Requests that wait until their records are written or committed: one queue per partition. It uses
-// three parallel ring buffers instead of an object per entry, so that producing allocates nothing
-// here.
+// Requests that wait until their records are written or committed: one queue per partition. It is a
+// ring in one flat array, so that producing allocates nothing here and touches little memory.
 //
 // Invariant: end offsets never decrease from head to tail, except for a duplicate batch, which
 // waits for an older offset and completes together with the entries before it.
@@ -15,17 +14,17 @@ export interface AckWaiter {
   onAck(slot: number, error: ErrorName | null): void
 }
 
-const INITIAL_CAPACITY = 16
+/** An entry has the end offset, the waiter and the slot. */
+const FIELDS = 3
+const INITIAL_ENTRIES = 4
 /** Never changed: a ring of length 0 grows first. */
-const NONE: number[] = []
-const NOBODY: (AckWaiter | null)[] = []
+const NO_RING: Ring = []
+
+type Ring = (number | AckWaiter | null)[]
 
 export class PendingAcks {
-  // The rings have the same length: 0 until first used, since most partitions are idle, and then a
-  // power of two.
-  #endOffsets: number[] = NONE
-  #waiters: (AckWaiter | null)[] = NOBODY
-  #slots: number[] = NONE
+  /** Empty until first used, since most partitions are idle. */
+  #ring = NO_RING
   #head = 0
   #size = 0
 
@@ -35,20 +34,20 @@ export class PendingAcks {
 
   /** Waits until everything below `endOffset` is done. */
   add(endOffset: number, waiter: AckWaiter, slot: number): void {
-    if (this.#size === this.#waiters.length) this.#grow()
-    const at = (this.#head + this.#size) & (this.#waiters.length - 1)
-    this.#endOffsets[at] = endOffset
-    this.#waiters[at] = waiter
-    this.#slots[at] = slot
+    if (this.#size * FIELDS === this.#ring.length) this.#grow()
+    const ring = this.#ring
+    const at = (this.#head + this.#size * FIELDS) % ring.length
+    ring[at] = endOffset
+    ring[at + 1] = waiter
+    ring[at + 2] = slot
     this.#size++
   }
 
   /** Completes all entries whose records are below `endOffset`. */
   completeBelow(endOffset: number, error: ErrorName | null): void {
-    while (this.#size > 0) {
-      const at = this.#head
-      if ((this.#endOffsets[at] ?? 0) > endOffset) return
-      this.#take()?.onAck(this.#slots[at] ?? 0, error)
+    while (this.#size > 0 && (this.#ring[this.#head] as number) <= endOffset) {
+      const slot = this.#ring[this.#head + 2] as number
+      this.#take().onAck(slot, error)
     }
   }
 
@@ -73,33 +72,28 @@ export class PendingAcks {
   #fail(isOver: (endOffset: number, waiter: AckWaiter) => boolean, error: ErrorName): void {
     const over: { readonly waiter: AckWaiter; readonly slot: number }[] = []
     for (let count = this.#size; count > 0; count--) {
-      const at = this.#head
-      const endOffset = this.#endOffsets[at] ?? 0
-      const slot = this.#slots[at] ?? 0
+      const endOffset = this.#ring[this.#head] as number
+      const slot = this.#ring[this.#head + 2] as number
       const waiter = this.#take()
-      if (waiter === null) continue
       if (isOver(endOffset, waiter)) over.push({ waiter, slot })
       else this.add(endOffset, waiter, slot)
     }
     for (const { waiter, slot } of over) waiter.onAck(slot, error)
   }
 
-  #take(): AckWaiter | null {
-    const at = this.#head
-    const waiter = this.#waiters[at] ?? null
-    this.#waiters[at] = null
-    this.#head = (at + 1) & (this.#waiters.length - 1)
+  #take(): AckWaiter {
+    const ring = this.#ring
+    const waiter = ring[this.#head + 1] as AckWaiter
+    ring[this.#head + 1] = null
     this.#size--
+    this.#head = this.#size === 0 ? 0 : (this.#head + FIELDS) % ring.length
     return waiter
   }
 
   #grow(): void {
-    const capacity = this.#waiters.length
-    const order = Array.from({ length: capacity }, (_, i) => (this.#head + i) & (capacity - 1))
-    const empty = Math.max(INITIAL_CAPACITY, capacity)
-    this.#endOffsets = [...order.map(i => this.#endOffsets[i] ?? 0), ...new Array(empty).fill(0)]
-    this.#waiters = [...order.map(i => this.#waiters[i] ?? null), ...new Array(empty).fill(null)]
-    this.#slots = [...order.map(i => this.#slots[i] ?? 0), ...new Array(empty).fill(0)]
+    const ring = this.#ring
+    const room: Ring = new Array(Math.max(INITIAL_ENTRIES * FIELDS, ring.length)).fill(null)
+    this.#ring = [...ring.slice(this.#head), ...ring.slice(0, this.#head), ...room]
     this.#head = 0
   }
 }

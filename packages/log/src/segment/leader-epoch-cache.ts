@@ -13,13 +13,15 @@ const NO_EPOCH = -1
 export class LeaderEpochCache {
   #epochs: number[] = []
   #startOffsets: number[] = []
+  /** The last of `#epochs`. Each append asks for it. */
+  #latestEpoch = NO_EPOCH
 
   constructor(entries: readonly EpochEntry[] = []) {
     for (const [epoch, startOffset] of entries) this.assign(epoch, startOffset)
   }
 
   get latestEpoch(): number {
-    return this.#epochs[this.#epochs.length - 1] ?? NO_EPOCH
+    return this.#latestEpoch
   }
 
   entries(): EpochEntry[] {
@@ -29,6 +31,7 @@ export class LeaderEpochCache {
   /** True if the entry is new. Older or known epochs change nothing. */
   assign(epoch: number, startOffset: number): boolean {
     if (epoch < 0 || epoch <= this.latestEpoch) return false
+    this.#latestEpoch = epoch
     this.#epochs.push(epoch)
     this.#startOffsets.push(startOffset)
     return true
@@ -70,6 +73,7 @@ export class LeaderEpochCache {
       this.#epochs.pop()
       this.#startOffsets.pop()
     }
+    this.#latestEpoch = this.#epochs.at(-1) ?? NO_EPOCH
     return this.#epochs.length !== before
   }
 
@@ -88,6 +92,7 @@ export class LeaderEpochCache {
   }
 
   clear(): void {
+    this.#latestEpoch = NO_EPOCH
     this.#epochs = []
     this.#startOffsets = []
   }

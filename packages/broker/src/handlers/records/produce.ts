@@ -106,6 +106,8 @@ class ProduceOperation implements AckWaiter, Producer {
   /** Slots without an outcome, and one for the start itself. */
   #openCount = 1
   #atOnceBytes = 0
+  /** The time for all batches that `start` appends itself; null afterwards. */
+  #startMs: number | null = null
   #firstFailure: string | null = null
   #leaderIds: Set<number> | null = null
   /** By slot, for the first batches of transactions. */
@@ -122,6 +124,7 @@ class ProduceOperation implements AckWaiter, Producer {
   start(): void {
     const { topicData } = this.#request
     const refusal = this.#transactionalIdRefusal() ?? transactionRefusal(this.#request)
+    this.#startMs = this.#services.env.clock.nowMs()
     let slot = 0
     for (const given of topicData) {
       // Old versions know names only, even if one is empty.
@@ -136,7 +139,12 @@ class ProduceOperation implements AckWaiter, Producer {
         slot++
       }
     }
+    this.#startMs = null
     this.#close()
+  }
+
+  get #nowMs(): number {
+    return this.#startMs ?? this.#services.env.clock.nowMs()
   }
 
   #transactionalIdRefusal(): ErrorName | null {
@@ -259,10 +267,9 @@ class ProduceOperation implements AckWaiter, Producer {
     const { schemaRules, scheduleTo, dedup } = partition.config
     const isLoading = dedup !== null && partition.dedup?.isLoaded === false
     const hasMoreChecks = schemaRules !== null || scheduleTo !== null
-    const mustWait = partition.appendQueue.isBusy || hasMoreChecks || isLoading
+    const mustWait = partition.hasQueuedAppends || hasMoreChecks || isLoading
     if (!mustWait && this.#mayValidate(partition, records)) {
-      const nowMs = this.#services.env.clock.nowMs()
-      const outcome = validateProducedRecords(records, partition.validation, nowMs, checksum)
+      const outcome = validateProducedRecords(records, partition.validation, this.#nowMs, checksum)
       if (outcome.kind !== 'deferred') {
         this.onValidated(slot, partition, outcome)
         return
@@ -298,7 +305,7 @@ class ProduceOperation implements AckWaiter, Producer {
   }
 
   #append(slot: number, partition: Partition, records: Buffer): void {
-    const { env, replicaManager } = this.#services
+    const { replicaManager } = this.#services
     // Again: the ISR may have shrunk while the batch was validated elsewhere (N5, R11).
     const lack = this.#request.acks === -1 ? partition.checkInsyncReplicas() : null
     if (lack !== null) {
@@ -311,7 +318,7 @@ class ProduceOperation implements AckWaiter, Producer {
       return
     }
     const guard = this.#guards?.get(slot) ?? null
-    const outcome = appendProduced(partition, records, env.clock.nowMs(), guard)
+    const outcome = appendProduced(partition, records, this.#nowMs, guard)
     if (outcome.kind === 'failed') {
       this.#refuse(slot, partition, outcome.error, outcome.message)
       return
