@@ -44,6 +44,7 @@ function verdict(rows) {
   const sentences = [
     ['Kafka is ahead in', names(row => row.main, 'second')],
     ['Kafka is level with Weir in', names(row => row.main, 'level')],
+    ['Kafka has the lower p99 latency in', names(() => P99, 'second')],
     ['Kafka needs less CPU time in', names(row => row.cpu, 'second')],
     ['Kafka needs less memory in', names(() => MEMORY, 'second')],
   ].map(([start, list]) => (list === '' ? '' : `${start} ${list}. `))

@@ -169,9 +169,10 @@ export class Session {
       const trial = new bench.CrashRestartTrial(this.#env, name, () =>
         this.#brokers.launch(prepared),
       )
-      await trial.prepare(restartPartitions)
       trials.push(trial)
     }
+    // Creating partitions mostly waits for the disk, so the brokers do it at the same time.
+    await Promise.all(trials.map(trial => trial.prepare(restartPartitions)))
     await pageCache.sync()
     const title = `restart after kill -9, until ${restartPartitions.toLocaleString('en-US')} partitions serve their records`
     return await bench.runRounds({ name: 'restart', title }, trials, {
