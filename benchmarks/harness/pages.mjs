@@ -1,8 +1,8 @@
 // Generates the figures of the README and the performance page, and the chart, from the published run.
 // `npm run bench -- --publish` writes them, and `generate-docs.mjs --check` finds pages that differ from the run.
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { formatRatio } from '../../packages/bench/dist/index.js'
 import { ROOT } from '../../scripts/prepare.mjs'
 import { chartOf } from './chart.mjs'
@@ -146,6 +146,7 @@ export function pagesWithFigures() {
 }
 
 export function publish(report) {
+  mkdirSync(dirname(PUBLISHED), { recursive: true })
   writeFileSync(PUBLISHED, `${JSON.stringify(report, null, 2)}\n`)
   for (const [path, text] of Object.entries(pagesOf(report))) writeFileSync(join(ROOT, path), text)
 }
