@@ -43,8 +43,6 @@ export interface LogManagerOptions {
   readonly openFileLimit?: number
   /** Memory for the indexes of closed segments. Default 32 MiB. */
   readonly indexCacheBytes?: number
-  /** Read buffers kept for reuse. Default 16 MiB. */
-  readonly readPoolBytes?: number
   readonly retentionCheckMs?: number
   readonly checkpointMs?: number
   /** The pause of the cleaner if nothing is due (log.cleaner.backoff.ms). Default 15 s. */
@@ -75,6 +73,8 @@ export interface LogDirectoryStatus {
 }
 
 const MIB = 1024 * 1024
+/** Read buffers that are kept for reuse. */
+const READ_POOL_BYTES = 16 * MIB
 const SPARE_BYTES = 256 * 1024
 const NO_BROKER_EPOCH = -1
 const PARALLEL_CLOSES = 64
@@ -127,7 +127,7 @@ export class LogManager {
     const options = this.#options
     const files = new FileCache(this.#env.disk, this.#env.log, options.openFileLimit ?? 4096)
     this.#files = files
-    const readBuffers = new BufferPool(options.readPoolBytes ?? 16 * MIB)
+    const readBuffers = new BufferPool(READ_POOL_BYTES)
     const indexes = new IndexCache(options.indexCacheBytes ?? 32 * MIB)
     const writes = new WriteScheduler<LogState>(this.#env.clock, logs => this.#write(logs))
     const beginnings = new FewAtOnce(MAX_BEGINNINGS)
