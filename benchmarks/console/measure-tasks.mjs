@@ -77,7 +77,7 @@ export async function measureTasks(url) {
     '3 find a record',
     async () => {
       await find('orders')
-      const box = page.getByLabel('Find records')
+      const box = page.getByLabel('Filter records')
       await box.waitFor()
       await step(async () => {
         await box.fill('value.id = 19123')
@@ -89,39 +89,39 @@ export async function measureTasks(url) {
   await task(
     '4 is a consumer behind',
     () => find('billing'),
-    () => page.getByText('nobody reads').first(),
+    () => page.getByText('No members').first(),
   )
   await task(
-    '5 move a group',
+    '5 reset offsets',
     async () => {
       await find('billing')
-      await press('button', 'Move offsets')
-      await step(() => page.getByLabel('the start').check())
-      await page.getByText('are read again').waitFor()
+      await press('button', 'Reset offsets')
+      await step(() => page.getByLabel('Reset to').selectOption('start'))
+      await page.getByText('will be consumed again').waitFor()
       await press('button', 'Apply')
     },
-    () => page.getByText('billing moved'),
+    () => page.getByText('billing were reset'),
   )
   await page.goto(`${home}topics/orders`)
   await page.locator('.records .line').first().waitFor()
   clicks = 0
   const sendMs = now()
   await step(() => page.locator('.records .line').first().click())
-  await press('button', 'Send again')
-  await step(() => page.getByRole('button', { name: 'Send', exact: true }).click())
-  await page.getByText('Sent to orders').waitFor()
+  await press('button', 'Produce again')
+  await step(() => page.getByRole('button', { name: 'Produce', exact: true }).click())
+  await page.getByText('Produced to orders').waitFor()
   console.log(
     `6 send a record again | ${clicks} | ${Math.round(now() - lastMs)} ms | ${((now() - sendMs) / 1_000).toFixed(1)} s in all`,
   )
   await task(
-    '7 dead letters back',
+    '7 redrive dead letters',
     async () => {
       await press('link', 'Dead letters')
       await press('link', 'orders-dlq')
       await step(() => page.getByLabel('timeout after').check())
-      await step(() => page.getByRole('button', { name: 'Send back' }).click())
+      await step(() => page.getByRole('button', { name: 'Redrive 8' }).click())
     },
-    () => page.getByText('8 of 8 sent back'),
+    () => page.getByText('8 of 8 records redriven'),
   )
   await task(
     '8 create a topic',
@@ -145,7 +145,7 @@ export async function measureTasks(url) {
   await page.goto(`${home}topics/orders/0/100`)
   clicks = 0
   await press('button', 'Copy link')
-  await page.getByText('Address copied').waitFor()
+  await page.getByText('Link copied').waitFor()
   console.log(`10 show it to a colleague | ${clicks} | ${Math.round(now() - lastMs)} ms |`)
   await page.goto(`${home}topics`)
   await page.locator('.topics [data-row]').first().waitFor()

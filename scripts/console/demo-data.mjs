@@ -153,17 +153,44 @@ export async function startReader(address, { clientId, groupId, topic, pauseMs =
 }
 
 /** Writes orders, now more and now fewer, until the result is called. */
-export async function startWriter(address, { clientId, topic, everyMs }) {
+export async function startWriter(address, { clientId, topic, everyMs, waveMs = 7_000 }) {
   const producer = connect(address, clientId).producer()
   await producer.connect()
   let id = 900_000
   const timer = setInterval(() => {
-    const count = 1 + Math.round(4 * (1 + Math.sin(Date.now() / 7_000)))
+    const count = 1 + Math.round(4 * (1 + Math.sin(Date.now() / waveMs)))
     const messages = Array.from({ length: count }, () => order(++id, Date.now()))
     producer.send({ topic, messages }).catch(() => undefined)
   }, everyMs)
   return async () => {
     clearInterval(timer)
     await producer.disconnect()
+  }
+}
+
+/** Starts the shop's producers and consumer groups, one of which is slow. The result stops them. */
+export async function openShop(address) {
+  await commitAt(address, 'analytics', 'checkout.events', 0.97)
+  const readers = await Promise.all(
+    [
+      { clientId: 'shipping-1', groupId: 'shipping', topic: 'orders' },
+      { clientId: 'billing-1', groupId: 'billing', topic: 'orders', pauseMs: 600 },
+      { clientId: 'ledger-1', groupId: 'ledger', topic: 'payments' },
+      { clientId: 'analytics-1', groupId: 'analytics', topic: 'checkout.events', pauseMs: 4_000 },
+      { clientId: 'indexer-1', groupId: 'search-indexer', topic: 'inventory.stock-levels' },
+    ].map(reader => startReader(address, reader)),
+  )
+  const writers = await Promise.all(
+    [
+      { clientId: 'checkout-2', topic: 'orders', everyMs: 150, waveMs: 19_000 },
+      { clientId: 'payments-1', topic: 'payments', everyMs: 300, waveMs: 7_000 },
+      { clientId: 'web-1', topic: 'checkout.events', everyMs: 250, waveMs: 41_000 },
+      { clientId: 'warehouse-1', topic: 'inventory.stock-levels', everyMs: 900 },
+      { clientId: 'web-2', topic: 'search.queries', everyMs: 1_500 },
+    ].map(writer => startWriter(address, writer)),
+  )
+  return async () => {
+    await Promise.all(writers.map(stop => stop()))
+    await Promise.all(readers.map(reader => reader.disconnect()))
   }
 }

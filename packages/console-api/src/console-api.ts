@@ -17,6 +17,7 @@ import { fieldsOf, optionalText } from './call/input.ts'
 import { SearchSlots } from './call/search-slots.ts'
 import { noteChange } from './changes/changes.ts'
 import { AccessCheck, COOKIE } from './login/access-check.ts'
+import type { NodeHistory } from './overview/node-history.ts'
 import { createRouter } from './routes.ts'
 import { lazySchemaBook } from './schemas/schemas.ts'
 
@@ -46,7 +47,7 @@ export class ConsoleApi {
   readonly #access: AccessCheck
   readonly #route: Route
 
-  constructor(services: Services, { version, openRegistry }: ConsoleOptions) {
+  constructor(services: Services, history: NodeHistory, { version, openRegistry }: ConsoleOptions) {
     const openBook = lazySchemaBook(services.env, openRegistry)
     this.#services = services
     this.#reading = {
@@ -55,7 +56,7 @@ export class ConsoleApi {
       decode: async (...question) => await (await openBook()).decode(...question),
     }
     this.#access = new AccessCheck(services)
-    this.#route = createRouter({ services, access: this.#access, version, openBook })
+    this.#route = createRouter({ services, access: this.#access, version, openBook, history })
   }
 
   /** Logs in once, as the operator. Without effect where there are users, who have passwords. */
@@ -67,7 +68,7 @@ export class ConsoleApi {
   async handle(request: HttpRequest): Promise<HttpResponse> {
     try {
       if (this.#services.settings.get('weir.console.mode') === 'off') {
-        throw new ApiError(404, 'OFF', 'weir.console.mode is off')
+        throw new ApiError(404, 'OFF', 'the console is turned off (weir.console.mode=off)')
       }
       const path = request.path.slice(PREFIX.length)
       if (path === 'session') return await this.#session(request)
@@ -170,7 +171,8 @@ export class ConsoleApi {
       if (session !== null) this.#access.sessions.end(session.id)
       return { ...json({}), headers: { 'set-cookie': this.#cookie('', 0) } }
     }
-    if (request.method !== 'POST') throw new ApiError(405, 'METHOD', 'POST and DELETE only')
+    if (request.method !== 'POST')
+      throw new ApiError(405, 'METHOD', 'this path accepts only POST and DELETE')
     await this.#checkLogin(request)
     const session = await this.#logIn(parsed(await request.readBody(LOGIN_LIMITS)))
     return {
@@ -194,13 +196,14 @@ export class ConsoleApi {
     if (code !== null) {
       const session = this.#access.sessions.useCode(code)
       if (session !== null) return session
-      const fix = "'weir console' opens the console with a new one"
-      throw new ApiError(401, 'WRONG_CODE', 'the code was used already, or is too old', fix)
+      const fix = "run 'weir console' to get a new code"
+      throw new ApiError(401, 'WRONG_CODE', 'the login code has expired or was already used', fix)
     }
     const user = optionalText(fields, 'user') ?? ''
     const password = optionalText(fields, 'password') ?? ''
     const known = await this.#access.passwords.check(user, password)
-    if (known === null) throw new ApiError(401, 'WRONG_PASSWORD', 'wrong user or password')
+    if (known === null)
+      throw new ApiError(401, 'WRONG_PASSWORD', 'the user name or password is wrong')
     return this.#access.sessions.begin(known)
   }
 
@@ -225,7 +228,7 @@ function parsedText(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
-    throw new ApiError(400, 'INVALID_REQUEST', 'the body is not JSON')
+    throw new ApiError(400, 'INVALID_REQUEST', 'the request body is not valid JSON')
   }
 }
 

@@ -86,7 +86,7 @@ export class ConsoleSource {
   async api(request: HttpRequest): Promise<HttpResponse> {
     const { webConsole, code } = this.#options
     if (!webConsole.isReady) {
-      const message = 'this node does not serve clients (yet)'
+      const message = 'this node is still starting, or is a controller without a broker'
       return {
         status: 503,
         contentType: 'application/json',

@@ -22,8 +22,11 @@ import { positionsHere } from './groups/positions.ts'
 import type { AccessCheck } from './login/access-check.ts'
 import { listClients } from './overview/clients.ts'
 import { me, newCode } from './overview/me.ts'
-import { listNodes, overview } from './overview/overview.ts'
+import type { NodeHistory } from './overview/node-history.ts'
+import { listNodes } from './overview/nodes.ts'
+import { overview } from './overview/overview.ts'
 import { Survey } from './overview/survey.ts'
+import { throughput } from './overview/throughput.ts'
 import { answerQueueStates } from './queues/queue-states.ts'
 import { describeQueue, listQueues, pauseQueue } from './queues/queues.ts'
 import { recordAt, recordValue } from './records/record.ts'
@@ -44,17 +47,25 @@ export interface RouterParts {
   readonly access: AccessCheck
   readonly version: string
   readonly openBook: OpenBook
+  readonly history: NodeHistory
 }
 
 /** Creates the state of each area, and gives each endpoint the state that it uses. */
 function endpointsOf(
-  { services, access, version, openBook }: RouterParts,
+  { services, access, version, openBook, history }: RouterParts,
   route: Route,
 ): Record<string, Route> {
   const watched = { calls: 0, bytes: 0 }
   const rates = new Rates(services)
   const topicFacts = new TopicFactsCache(services)
-  const node = { version, rates, topicFacts, survey: new Survey(services), paces: new Map() }
+  const node = {
+    version,
+    rates,
+    history,
+    topicFacts,
+    survey: new Survey(services),
+    paces: new Map(),
+  }
   const waits = new WaitingMoves()
   const redrives = new Redrives()
   const newestLetters: NewestLetters = new Map()
@@ -63,13 +74,14 @@ function endpointsOf(
     'GET me': call => me(call, access, topicFacts),
     'GET events': call => streamEvents(call, route, watched),
     'GET overview': call => overview(call, node),
+    'GET throughput': call => throughput(call, history),
     'GET nodes': call => listNodes(call, node),
     'GET topics': call => listTopics(call, topicFacts, rates),
     'POST topics': createTopic,
     'GET topics/{topic}': call => describeTopic(call, rates),
     'PATCH topics/{topic}': changeTopic,
     'DELETE topics/{topic}': deleteTopic,
-    'POST topics/{topic}/purge': call => purgeTopic(call, rates),
+    'POST topics/{topic}/purge': purgeTopic,
     'GET topics/{topic}/records': findRecords,
     'POST topics/{topic}/records': sendRecords,
     'GET groups': listGroupRows,
@@ -116,12 +128,12 @@ export function createRouter(parts: RouterParts): Route {
     const match = findRoute(routes, call.method, call.path.split('/').map(decoded))
     const partition = match.kind === 'found' ? match.parameters.get('partition') : undefined
     if (match.kind === 'unknown' || !/^\d+$/.test(partition ?? '0')) {
-      throw new ApiError(404, 'UNKNOWN_PATH', `there is no /api/${call.path}`)
+      throw new ApiError(404, 'UNKNOWN_PATH', `the path /api/${call.path} does not exist`)
     }
     // Only other nodes and `weir console` ask for these, which change nothing. The decoded path decides.
     const isOfNodes = decoded(call.path).startsWith('node/')
     if (match.kind === 'wrongMethod' || (isOfNodes && !call.isFromPeer)) {
-      throw new ApiError(405, 'METHOD', `${call.method} is not possible here`)
+      throw new ApiError(405, 'METHOD', `this path does not accept ${call.method}`)
     }
     if (!isOfNodes && call.method !== 'GET') checkMayChange(call)
     call.params = Object.fromEntries(match.parameters)
@@ -138,11 +150,12 @@ function checkMayChange({ isFromPeer, user, whyReadOnly }: ApiCall): void {
 }
 
 function notLoggedIn({ services, access }: RouterParts): ApiError {
-  const code = "log in with the code that 'weir console --print' gives on the node's machine"
+  const code =
+    "run 'weir console --print' on the broker's machine and log in with the code that it prints"
   const fix = access.passwords.isUsed ? 'log in' : code
   const message = hasOpenListener(services.settings.current, true)
-    ? "other machines have to log in here: without that, Kafka's listeners take clients of the node's own machine only"
-    : 'clients of this node have to log in, and so have those who read here'
+    ? "the console requires a login from other machines, because the Kafka listeners accept unauthenticated clients only from the broker's own machine"
+    : 'the console requires a login, because Kafka clients of this broker must authenticate'
   return new ApiError(401, 'NOT_LOGGED_IN', message, fix)
 }
 

@@ -80,6 +80,26 @@ export interface Overview extends Traffic, Gaps {
   readonly isMeasured: boolean
   readonly disks: readonly (Disk & Pick<ClusterNode, 'nodeId'>)[]
   readonly nowMs: number
+  readonly partitions: number
+  readonly underReplicatedPartitions: number
+  readonly offlinePartitions: number
+  /** By their traffic in the last minute. Null in the first seconds after a start. */
+  readonly busiestTopics: readonly BusyTopic[] | null
+  /** The consumer groups with the most lag. */
+  readonly laggingGroups: readonly GroupRow[]
+  /** Empty for a user without DESCRIBE on the cluster. */
+  readonly brokers: readonly ClusterNode[]
+}
+
+export interface BusyTopic extends Traffic {
+  readonly name: string
+}
+
+/** A null value marks a step that no broker has recorded. */
+export interface Throughput extends Gaps {
+  readonly timeMs: readonly number[]
+  readonly bytesInPerSecond: readonly (number | null)[]
+  readonly bytesOutPerSecond: readonly (number | null)[]
 }
 
 export interface NodeFigures extends Traffic {
@@ -154,7 +174,10 @@ export interface TopicFacts {
 
 export interface TopicPart {
   bytes: number
+  /** End offsets less start offsets: transaction markers and gaps from compaction or deduplication count, too. */
   records: number
+  /** False while the rates are not known yet; they are 0 then. Earlier versions leave it out. */
+  isMeasured?: boolean
   /** -1: unknown. */
   oldestMs: number
   recordsPerSecond: number
@@ -210,6 +233,8 @@ export interface Topic extends TopicPart, Gaps {
 
 export interface TopicChange extends RetentionPreview {
   readonly name: string
+  /** The new values, with durations in milliseconds and sizes in bytes. */
+  readonly settings: Readonly<Record<string, string | null>>
 }
 
 // Records
@@ -247,7 +272,7 @@ export interface ShownRecord {
 
 /** Where the search is behind this piece: whoever stops it there can go on. */
 export interface SearchPlace {
-  /** `before` for what comes next. */
+  /** The value of `before` for the next page, or of `after` with `order=oldest`. */
   readonly cursor: string
   /** `after` for newer records. */
   readonly heads: string
@@ -272,9 +297,14 @@ export interface Sent {
   readonly offset: string
 }
 
+/** The strings that a filter looks for in each part of a record. Pages highlight them. */
+export type SearchTerms = Readonly<Record<'key' | 'value' | 'header', readonly string[]>>
+
 /** One line of the response to a search in a topic. */
 export interface SearchLine {
   readonly hits?: readonly ShownRecord[]
+  /** Comes with the hits of a search that has a filter. */
+  readonly terms?: SearchTerms
   readonly progress?: SearchProgress
   readonly place?: SearchPlace
   readonly end?: SearchEnd
@@ -345,8 +375,10 @@ export interface GroupRow {
   readonly unknownPartitions?: readonly string[]
   readonly behindMs: number
   readonly lostRecords: number
-  /** When the next unread record will be deleted. */
+  /** The earliest time at which retention deletes an unread record. */
   readonly lossMs: number | null
+  /** The unread records that retention deletes then; 0 if that is more than a day away. */
+  readonly expiringRecords?: number
   readonly topics: readonly string[]
   /** By topic. */
   readonly topicBehindMs: readonly number[]
@@ -358,6 +390,8 @@ export interface Pace {
   readonly getsPerSecond: number
   /** When it has caught up at this pace; null: never, or it has. */
   readonly caughtUpMs: number | null
+  /** The time of the group's last offset commit; null if it is not known. */
+  readonly lastCommitMs: number | null
 }
 
 export type GroupStatus =
@@ -370,7 +404,7 @@ export type GroupStatus =
   | 'behind'
   | 'lag unknown'
 
-export interface GroupColumns extends Columns<GroupRow>, Gaps {}
+export interface GroupColumns extends Columns<Omit<GroupRow, 'expiringRecords'>>, Gaps {}
 
 export interface GroupPartition {
   readonly topic: string
@@ -387,6 +421,10 @@ export interface GroupPartition {
 
 export interface Group extends GroupRow, Pace {
   readonly status: GroupStatus
+  /** The status in a sentence or two. */
+  readonly summary: string
+  /** A sentence about unread records that were deleted, or can be within a day; null if there are none. */
+  readonly lossSummary: string | null
   readonly partitions: readonly GroupPartition[]
   readonly readers: readonly {
     readonly memberId: string
@@ -403,6 +441,8 @@ export interface Group extends GroupRow, Pace {
 export interface GroupHistory {
   readonly timeMs: readonly number[]
   readonly behindMs: readonly (number | null)[]
+  /** The lag in offsets. */
+  readonly records: readonly (number | null)[]
 }
 
 export interface MoveEffect {
@@ -411,6 +451,8 @@ export interface MoveEffect {
     readonly partition: number
     readonly from: string | null
     readonly to: string | null
+    /** The lag after the reset; null if the partition's end offset is unknown. */
+    readonly lag?: number | null
   }[]
   readonly againRecords: number
   readonly skippedRecords: number

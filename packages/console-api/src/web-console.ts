@@ -1,13 +1,15 @@
 // The web console of one node. Its API is loaded by the first request, from a browser or from another
-// node: a node whose console nobody opens has neither that code nor its state.
+// node: a node whose console nobody opens keeps only the history of its throughput.
 
 import type { WeirNode } from '@weir/broker/inspect'
 import { assert } from '@weir/core'
 import type { ConsoleApi, ConsoleOptions } from './console-api.ts'
+import { NodeHistory } from './overview/node-history.ts'
 
 export class WebConsole {
   readonly #options: ConsoleOptions
   #node: WeirNode | null = null
+  #history: NodeHistory | null = null
   #api: Promise<ConsoleApi> | null = null
 
   constructor(options: ConsoleOptions) {
@@ -18,7 +20,12 @@ export class WebConsole {
   onStarted(node: WeirNode): void {
     if (!node.isBroker) return
     this.#node = node
+    this.#history = new NodeHistory(node.services)
     node.services.peers.answer = async request => (await this.api()).answerPeer(request)
+  }
+
+  onStopping(): void {
+    this.#history?.stop()
   }
 
   /** False before the node has started, and on a node without a broker. */
@@ -32,9 +39,10 @@ export class WebConsole {
 
   api(): Promise<ConsoleApi> {
     const node = this.#node
-    assert(node !== null, 'the console is used before it is ready')
+    const history = this.#history
+    assert(node !== null && history !== null, 'the console is used before it is ready')
     this.#api ??= import('./console-api.ts').then(
-      ({ ConsoleApi }) => new ConsoleApi(node.services, this.#options),
+      ({ ConsoleApi }) => new ConsoleApi(node.services, history, this.#options),
     )
     return this.#api
   }

@@ -4,6 +4,7 @@ import type { AccessDecision } from '@weir/console-api/types'
 import { useState } from 'preact/hooks'
 import { nameOf, wordOf } from './access-words.ts'
 import { me } from './api.ts'
+import { Field } from './layout.tsx'
 import { usePolled } from './live.ts'
 import { setQuery, usePlace } from './router.tsx'
 import { Text } from './text.tsx'
@@ -58,47 +59,40 @@ function QuestionForm({ query }: { readonly query: URLSearchParams }) {
   }
   const user = me.value?.user ?? ''
   return (
-    <form class="bar" onSubmit={submit}>
-      <b>May</b>
-      <input
-        name="user"
-        aria-label="User"
-        placeholder={`user (${user})`}
-        defaultValue={query.get('user') ?? ''}
-      />
-      <select name="operation" aria-label="Operation">
-        {OPERATIONS[type]?.map(each => (
-          <option key={each} selected={each === (query.get('operation') ?? 'write')}>
-            {each}
-          </option>
-        ))}
-      </select>
-      <select
-        name="type"
-        aria-label="Kind of resource"
-        value={type}
-        onChange={event => setType(event.currentTarget.value)}
-      >
-        {Object.keys(OPERATIONS).map(each => (
-          <option key={each}>{each}</option>
-        ))}
-      </select>
+    <form class="bar browse" onSubmit={submit}>
+      <Field label="User">
+        <input name="user" placeholder={user} defaultValue={query.get('user') ?? ''} />
+      </Field>
+      <Field label="Operation">
+        <select name="operation">
+          {OPERATIONS[type]?.map(each => (
+            <option key={each} selected={each === (query.get('operation') ?? 'write')}>
+              {each}
+            </option>
+          ))}
+        </select>
+      </Field>
+      <Field label="Resource type">
+        <select name="type" value={type} onChange={event => setType(event.currentTarget.value)}>
+          {Object.keys(OPERATIONS).map(each => (
+            <option key={each}>{each}</option>
+          ))}
+        </select>
+      </Field>
       {type !== 'cluster' && (
-        <input
-          name="name"
-          required
-          aria-label="Name of the resource"
-          placeholder="name"
-          defaultValue={query.get('name') ?? ''}
-        />
+        <Field label="Resource name">
+          <input name="name" required defaultValue={query.get('name') ?? ''} />
+        </Field>
       )}
-      <input
-        name="from"
-        aria-label="From address"
-        placeholder="from 127.0.0.1"
-        defaultValue={query.get('from') ?? ''}
-      />
-      <button type="submit">Ask why</button>
+      <Field label="Host">
+        <input
+          name="from"
+          size={14}
+          placeholder="127.0.0.1"
+          defaultValue={query.get('from') ?? ''}
+        />
+      </Field>
+      <button type="submit">Check</button>
     </form>
   )
 }
@@ -110,14 +104,13 @@ function Verdict({ answer }: { readonly answer: AccessDecision }) {
   return (
     <p class={`note ${isAllowed ? '' : 'warn'}`} role="status">
       <b>
-        {isAllowed ? '' : '▲ '}
         <Text>{nameOf(principal)}</Text> {isAllowed ? 'may' : 'may not'} {wordOf(operation)}{' '}
         <Text>{resource}</Text>
       </b>{' '}
       from {host}: <Text>{reason}</Text>.{' '}
       {!isAllowed && !reason.includes(' denies ') && /^[\w ./:@-]+$/.test(command) && (
         <>
-          This allows it: <code>{command}</code>
+          This command allows it: <code>{command}</code>
         </>
       )}
     </p>

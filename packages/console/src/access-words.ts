@@ -1,4 +1,4 @@
 export const wordOf = (name: string) => name.toLowerCase().replaceAll('_', '-')
 /** `User:ada` is ada; other kinds keep their name. */
 export const nameOf = (principal: string) =>
-  principal === 'User:*' ? 'everybody' : principal.replace(/^User:/, '')
+  principal === 'User:*' ? 'all users' : principal.replace(/^User:/, '')

@@ -1,15 +1,16 @@
 // Who may do what: users, ACLs and quotas, as far as one may see them; and why somebody may (not) do
 // something.
 
-import type { Access, Acl } from '@weir/console-api/types'
+import type { Access } from '@weir/console-api/types'
 import { AccessQuestion } from './access-question.tsx'
 import { nameOf, wordOf } from './access-words.ts'
 import { me } from './api.ts'
-import { count, plural, size } from './format.ts'
+import { count, plural, sentence, size } from './format.ts'
+import { Badge, Card, PageHead, Table, text } from './layout.tsx'
 import { usePolled } from './live.ts'
 import { Link, useTyped } from './router.tsx'
 import { Text } from './text.tsx'
-import { Freshness } from './ui.tsx'
+import { Filter, Freshness } from './ui.tsx'
 
 const EVERY_MS = 30_000
 /** More rows would be slow, and nobody reads them. */
@@ -23,26 +24,23 @@ export function AccessPage() {
   const has = (text: string) => text.toLowerCase().includes(words.toLowerCase())
   return (
     <main>
-      <div class="bar">
-        <h1>Access</h1>
-        <input
-          type="search"
-          aria-label="User or resource"
-          placeholder="user or resource"
-          {...typed.input}
-        />
-        <span class="muted">
-          {me.value?.isLoggedIn === false ? 'You are not logged in: most of it is hidden.' : ''}
-        </span>
-      </div>
+      <PageHead title="Access" about="Users, access control lists (ACLs) and quotas." />
       <Freshness live={live} />
+      {me.value?.isLoggedIn === false && (
+        <p class="note">You are not logged in, so some of this information may be hidden.</p>
+      )}
       {data?.hasAuthorizer === false && (
         <p class="note">
-          Everybody may do everything: this cluster has no authorizer. The setting{' '}
-          <code>authorizer.class.name=weir.authorizer</code> changes that.
+          This cluster has no authorizer, so every client may do everything. Set{' '}
+          <code>authorizer.class.name=weir.authorizer</code> to enforce ACLs.
         </p>
       )}
-      <AccessQuestion />
+      <Card title="Check a permission" hint="and see which ACL decides">
+        <AccessQuestion />
+      </Card>
+      <div class="bar">
+        <Filter label="Filter by user or resource" typed={typed} />
+      </div>
       {data !== null && (
         <>
           <Users access={data} has={has} />
@@ -60,10 +58,10 @@ interface PartProps {
 }
 
 function Rest({ all, lack, none }: { all: number; lack: string | null; none: string }) {
-  if (lack !== null) return <p class="muted">Hidden from you: {lack}.</p>
-  if (all === 0) return <p class="muted">{none}</p>
+  if (lack !== null) return <p>This list is hidden. {sentence(lack)}</p>
+  if (all === 0) return <p>{none}</p>
   if (all <= MAX_ROWS) return null
-  return <p class="muted">{count(all - MAX_ROWS)} more: type a user or resource above.</p>
+  return <p>{count(all - MAX_ROWS)} more can be found with the filter.</p>
 }
 
 function Users({ access, has }: PartProps) {
@@ -75,42 +73,29 @@ function Users({ access, has }: PartProps) {
   const countOf = new Map<string, number>()
   for (const { principal } of acls) countOf.set(principal, (countOf.get(principal) ?? 0) + 1)
   return (
-    <>
-      <h2>Users</h2>
+    <Card title="Users">
       {shown.length > 0 && (
-        <table class="rows fold">
-          <thead>
-            <tr>
-              <th>User</th>
-              <th>Logs in with</th>
-              {hasAuthorizer && <th class="number">Rights</th>}
-            </tr>
-          </thead>
-          <tbody>
-            {shown.slice(0, MAX_ROWS).map(({ name, mechanisms }) => (
-              <tr key={name}>
-                <td>
-                  <Link isRow to={`/access?q=${encodeURIComponent(name)}`}>
-                    <Text>{name}</Text>
-                  </Link>
-                </td>
-                <td>{mechanisms.join(', ') || <span class="muted">no password here</span>}</td>
-                {hasAuthorizer && (
-                  <td class="number">
-                    {superUsers.includes(`User:${name}`) ? (
-                      <b>may do everything</b>
-                    ) : (
-                      plural(countOf.get(`User:${name}`) ?? 0, 'ACL')
-                    )}
-                  </td>
-                )}
-              </tr>
-            ))}
-          </tbody>
-        </table>
+        <Table
+          columns={[text('User'), text('SASL mechanisms'), text('Permissions')]}
+          rows={shown.slice(0, MAX_ROWS)}
+          keyOf={({ name }) => name}
+          cells={({ name, mechanisms }) => [
+            <Link isRow to={`/access?q=${encodeURIComponent(name)}`}>
+              <Text>{name}</Text>
+            </Link>,
+            mechanisms.join(', ') || <span class="muted">no password on this cluster</span>,
+            !hasAuthorizer ? (
+              'Unrestricted'
+            ) : superUsers.includes(`User:${name}`) ? (
+              <Badge tone="warn">Super user</Badge>
+            ) : (
+              plural(countOf.get(`User:${name}`) ?? 0, 'ACL')
+            ),
+          ]}
+        />
       )}
-      <Rest all={shown.length} lack={lacks.users} none="No user has a password here." />
-    </>
+      <Rest all={shown.length} lack={lacks.users} none="No users were found." />
+    </Card>
   )
 }
 
@@ -120,97 +105,69 @@ function Acls({ access, has }: PartProps) {
     .filter(({ principal, name }) => has(principal) || has(name))
     .sort((a, b) => (a.principal + a.type + a.name < b.principal + b.type + b.name ? -1 : 1))
   return (
-    <>
-      <h2>ACLs</h2>
+    <Card title="ACLs">
       {shown.length > 0 && (
-        <table class="rows fold">
-          <thead>
-            <tr>
-              <th>Who</th>
-              <th>May</th>
-              <th>On</th>
-              <th>From</th>
-            </tr>
-          </thead>
-          <tbody>
-            {shown.slice(0, MAX_ROWS).map(acl => (
-              <tr key={JSON.stringify(acl)}>
-                <td>
-                  <Text>{nameOf(acl.principal)}</Text>
-                </td>
-                <td>
-                  {acl.isAllowed ? '' : <b class="bad">▲ not </b>}
-                  {acl.operation === 'ALL' ? 'do everything' : wordOf(acl.operation)}
-                </td>
-                <td>{resourceOf(acl)}</td>
-                <td class="muted">{acl.host === '*' ? 'anywhere' : acl.host}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
+        <Table
+          columns={[
+            text('Principal'),
+            text('Permission'),
+            text('Operation'),
+            text('Resource'),
+            text('Pattern'),
+            text('Host'),
+          ]}
+          rows={shown.slice(0, MAX_ROWS)}
+          keyOf={acl => JSON.stringify(acl)}
+          cells={acl => [
+            <Text>{nameOf(acl.principal)}</Text>,
+            <Badge tone={acl.isAllowed ? 'good' : 'bad'}>{acl.isAllowed ? 'Allow' : 'Deny'}</Badge>,
+            wordOf(acl.operation),
+            acl.type === 'CLUSTER' ? (
+              'cluster'
+            ) : (
+              <>
+                <span class="muted">{wordOf(acl.type)}</span> <Text>{acl.name}</Text>
+              </>
+            ),
+            acl.isPrefix ? 'Prefixed' : 'Literal',
+            acl.host === '*' ? 'Any' : acl.host,
+          ]}
+        />
       )}
-      <Rest all={shown.length} lack={lacks.acls} none="No ACL." />
-    </>
-  )
-}
-
-function resourceOf({ type, name, isPrefix }: Acl) {
-  if (type === 'CLUSTER') return 'the cluster'
-  const kind = wordOf(type)
-  if (name === '*' && !isPrefix) return `every ${kind}`
-  return (
-    <>
-      {kind} <Text>{name}</Text>
-      {isPrefix ? <span class="muted">…</span> : ''}
-    </>
+      <Rest all={shown.length} lack={lacks.acls} none="No ACLs were found." />
+    </Card>
   )
 }
 
 const QUOTAS: Readonly<Record<string, (value: number) => string>> = {
-  producer_byte_rate: value => `writes ${size(value)}/s`,
-  consumer_byte_rate: value => `reads ${size(value)}/s`,
-  request_percentage: value => `${value} % of a processor core`,
-  controller_mutation_rate: value => `makes or deletes ${value} partitions/s`,
+  producer_byte_rate: value => `produce ${size(value)}/s`,
+  consumer_byte_rate: value => `consume ${size(value)}/s`,
+  request_percentage: value => `${value} % of request time`,
+  controller_mutation_rate: value => `${value} partition mutations/s`,
   connection_creation_rate: value => `${value} new connections/s`,
 }
 
 function Quotas({ access, has }: PartProps) {
   const { quotas, lacks } = access
-  const shown = quotas.filter(({ entity }) => entity.some(([, name]) => has(name ?? 'every')))
+  const shown = quotas.filter(({ entity }) => entity.some(([, name]) => has(name ?? 'default')))
   return (
-    <>
-      <h2>Quotas of each broker</h2>
+    <Card title="Quotas" hint="apply on each broker">
       {shown.length > 0 && (
-        <table class="rows fold">
-          <thead>
-            <tr>
-              <th>Who</th>
-              <th>At most</th>
-            </tr>
-          </thead>
-          <tbody>
-            {shown.slice(0, MAX_ROWS).map(({ entity, values }) => (
-              <tr key={JSON.stringify(entity)}>
-                <td>
-                  {entity.map(([type, name], index) => (
-                    <span key={type}>
-                      {index > 0 ? ', ' : ''}
-                      {name === null ? `every other ${type}` : `${type} `}
-                      {name !== null && <Text>{name}</Text>}
-                    </span>
-                  ))}
-                </td>
-                <td>
-                  {values
-                    .map(([key, value]) => QUOTAS[key]?.(value) ?? `${key} ${value}`)
-                    .join(', ')}
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
+        <Table
+          columns={[text('Applies to'), text('Limits')]}
+          rows={shown.slice(0, MAX_ROWS)}
+          keyOf={({ entity }) => JSON.stringify(entity)}
+          cells={({ entity, values }) => [
+            <Text>
+              {entity
+                .map(([type, name]) => (name === null ? `default ${type}` : `${type} ${name}`))
+                .join(', ')}
+            </Text>,
+            values.map(([key, value]) => QUOTAS[key]?.(value) ?? `${key} ${value}`).join(', '),
+          ]}
+        />
       )}
-      <Rest all={shown.length} lack={lacks.quotas} none="Nobody has a quota." />
-    </>
+      <Rest all={shown.length} lack={lacks.quotas} none="No quotas were found." />
+    </Card>
   )
 }

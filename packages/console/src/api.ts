@@ -10,13 +10,19 @@ const LOG_IN_ERRORS: ReadonlySet<string> = new Set(['NOT_LOGGED_IN', 'READ_ONLY'
 export class CallError extends Error {
   readonly fix: string | null
   readonly status: number
+  /** The name of the error, such as INVALID_CONFIG. */
+  readonly code: string
 
-  constructor(status: number, message: string, fix: string | null) {
+  constructor(status: number, message: string, fix: string | null, code = '') {
     super(message)
+    this.code = code
     this.status = status
     this.fix = fix
   }
 }
+
+export const unreachable = () =>
+  new CallError(0, `the broker at ${location.host} does not respond`, 'check that it is running')
 
 export async function call<T>(method: string, to: string, body?: unknown): Promise<T> {
   const response = await ask(method, to, body === undefined ? {} : { body: JSON.stringify(body) })
@@ -34,14 +40,14 @@ async function ask(method: string, to: string, options: RequestInit): Promise<Re
     response = await fetch(`/api/${to}`, { method, headers, ...options })
   } catch (error) {
     if (options.signal?.aborted) throw error
-    throw new CallError(0, `no answer from ${location.host}`, 'is the node running?')
+    throw unreachable()
   }
   if (response.ok) return response
   const refusal = await response.json().catch(() => ({}))
   const { error, message = response.statusText, fix = null } = refusal
   // The log-in has ended, or is another one now: the page has to show that.
   if (LOG_IN_ERRORS.has(error)) void loadMe().catch(() => undefined)
-  throw new CallError(response.status, message, fix)
+  throw new CallError(response.status, message, fix, error)
 }
 
 /** Calls `onLine` for each line of JSON, until the end or the signal. */

@@ -5,7 +5,9 @@ import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { call, loadMe, me } from './api.ts'
 import { GlobalSearch } from './global-search.tsx'
+import { Icon } from './icons.tsx'
 import { isHelpOpen, KEYS, onKey } from './keys.ts'
+import { Empty, PageHead } from './layout.tsx'
 import { Login } from './login.tsx'
 import { PAGES } from './pages.tsx'
 import { Link, usePlace } from './router.tsx'
@@ -20,7 +22,7 @@ function usePage(who: Me | null): JSX.Element | null {
   )
   const shown = page?.render(parts.slice(1)) ?? null
   document.title = [
-    parts.slice(0, 2).reverse().join(' · '),
+    [parts[1], page?.title].filter(Boolean).join(' · '),
     who.cluster.label.split(' #')[0] || 'Weir',
   ]
     .filter(each => each !== '')
@@ -28,10 +30,12 @@ function usePage(who: Me | null): JSX.Element | null {
   return (
     shown ?? (
       <main>
-        <h1>There is no such page</h1>
-        <p>
-          <Link to="/topics">Topics</Link>
-        </p>
+        <PageHead title="Page not found" />
+        <Empty title="This address does not lead to a page">
+          <Link class="button" to="/">
+            Back to Overview
+          </Link>
+        </Empty>
       </main>
     )
   )
@@ -53,28 +57,36 @@ export function App() {
   const page = usePage(who)
   return (
     <>
+      <aside class="side" aria-label="Menu">
+        <div>
+          <div class="brand">
+            <Link to="/" class="logo" aria-label="Weir">
+              <Icon name="logo" />
+              <span>Weir</span>
+            </Link>
+            {who !== null && <Label text={who.cluster.label} />}
+          </div>
+          <Tabs label="Pages" current={who === null ? '' : `/${parts[0] ?? ''}`}>
+            {PAGES.filter(
+              ({ feature, title }) => title !== '' && who?.features.includes(feature),
+            ).map(({ name, title, feature }) => (
+              <Link
+                key={name}
+                to={`/${name}`}
+                aria-current={(parts[0] ?? '') === name ? 'page' : undefined}
+              >
+                <Icon name={feature} />
+                {title}
+              </Link>
+            ))}
+          </Tabs>
+        </div>
+      </aside>
       <header class="top">
-        <Link to="/" class="logo">
-          weir
-        </Link>
-        {who !== null && <Label text={who.cluster.label} />}
         <GlobalSearch />
         <Zone />
         <Mode />
         {who !== null && <User who={who} />}
-        <Tabs label="Pages" current={who === null ? '' : `/${parts[0] ?? ''}`}>
-          {PAGES.filter(
-            ({ feature, title }) => title !== '' && who?.features.includes(feature),
-          ).map(({ name, title }) => (
-            <Link
-              key={name}
-              to={`/${name}`}
-              aria-current={(parts[0] ?? '') === name ? 'page' : undefined}
-            >
-              {title}
-            </Link>
-          ))}
-        </Tabs>
       </header>
       {error !== null && (
         <main>
@@ -101,8 +113,13 @@ function Label({ text }: { readonly text: string }) {
 function Zone() {
   const isOn = useStore(isUtc)
   return (
-    <button type="button" class="quiet" title="Times on all pages" onClick={() => isUtc.set(!isOn)}>
-      {isOn ? 'UTC' : 'local time'}
+    <button
+      type="button"
+      class="quiet"
+      title="Switch between local time and UTC"
+      onClick={() => isUtc.set(!isOn)}
+    >
+      {isOn ? 'UTC' : 'Local time'}
     </button>
   )
 }
@@ -115,10 +132,10 @@ function Mode() {
     <button
       type="button"
       class="quiet"
-      aria-label={isDark ? 'Light colours' : 'Dark colours'}
+      aria-label={isDark ? 'Use the light theme' : 'Use the dark theme'}
       onClick={() => theme.set(isDark ? 'light' : 'dark')}
     >
-      ◐
+      <Icon name="theme" />
     </button>
   )
 }
@@ -167,7 +184,7 @@ function Notice() {
 function Help() {
   if (!useStore(isHelpOpen)) return null
   return (
-    <Dialog title="Keys" onClose={() => isHelpOpen.set(false)}>
+    <Dialog title="Keyboard shortcuts" onClose={() => isHelpOpen.set(false)}>
       <dl class="keys">
         {KEYS.map(([keys, what]) => (
           <div key={keys}>

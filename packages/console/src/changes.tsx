@@ -3,6 +3,8 @@
 import type { ChangeList, ChangeRow } from '@weir/console-api/types'
 import { useState } from 'preact/hooks'
 import { call, me } from './api.ts'
+import { sentence } from './format.ts'
+import { Badge, Empty, PageHead, Table, text } from './layout.tsx'
 import { useLive } from './live.ts'
 import { tell } from './store.ts'
 import { Text } from './text.tsx'
@@ -25,57 +27,48 @@ export function Changes() {
   const changes = live.data?.changes
   return (
     <main>
-      <div class="bar">
-        <h1>Changes</h1>
-        <span class="muted">made through the console, kept for 7 days</span>
-      </div>
+      <PageHead
+        title="Changes"
+        about="The changes that were made through the console in the last 7 days."
+      />
       <Freshness live={live} />
       <Failure error={error} />
       {changes?.length === 0 && (
-        <p class="empty">Nobody has changed anything in the last 7 days.</p>
+        <Empty title="No changes yet">
+          <p>
+            New topics, configuration changes, offset resets and redrives are listed here. Many of
+            them can be undone.
+          </p>
+        </Empty>
       )}
       {changes !== undefined && changes.length > 0 && (
-        <table class="rows fold">
-          <thead>
-            <tr>
-              <th>When</th>
-              <th>Who</th>
-              <th>What</th>
-              <th>Undo</th>
-            </tr>
-          </thead>
-          <tbody>
-            {changes.map(change => (
-              <tr key={change.id}>
-                <td>
-                  <Time ms={change.timeMs} />
-                </td>
-                <td>
-                  {change.user === 'ANONYMOUS' ? 'operator' : <Text>{change.user}</Text>}{' '}
-                  <span class="muted">{change.host}</span>
-                </td>
-                <td>
-                  <Text>{change.what}</Text>
-                  {change.refusal !== null && (
-                    <span class="bad">
-                      {' '}
-                      – refused: <Text>{change.refusal}</Text>
-                    </span>
-                  )}
-                </td>
-                <td>
-                  {change.canUndo ? (
-                    <Button data-row="" lack={lack} onClick={() => void undo(change)}>
-                      Undo
-                    </Button>
-                  ) : (
-                    <span class="muted">{change.isUndone ? 'undone' : '–'}</span>
-                  )}
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
+        <Table
+          columns={[text('Change'), text('User'), text('Time'), text('Action')]}
+          rows={changes}
+          keyOf={({ id }) => id}
+          cells={change => [
+            <>
+              <Text>{sentence(change.what)}</Text>
+              {change.refusal !== null && (
+                <div class="bad">
+                  The change failed. <Text>{sentence(change.refusal)}</Text>
+                </div>
+              )}
+            </>,
+            <span class="nowrap">
+              <Text>{change.user === 'ANONYMOUS' ? 'operator' : change.user}</Text>{' '}
+              <span class="muted">{change.host}</span>
+            </span>,
+            <Time ms={change.timeMs} />,
+            change.canUndo ? (
+              <Button data-row="" lack={lack} onClick={() => void undo(change)}>
+                Undo
+              </Button>
+            ) : change.isUndone ? (
+              <Badge tone="muted">Undone</Badge>
+            ) : null,
+          ]}
+        />
       )}
     </main>
   )

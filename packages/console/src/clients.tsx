@@ -2,11 +2,12 @@
 
 import type { Client, ClientsInUse, TopicUse } from '@weir/console-api/types'
 import { useRef } from 'preact/hooks'
-import { ago, count, plural, size } from './format.ts'
+import { ago, plural, size } from './format.ts'
+import { Empty, PageHead, Table, text } from './layout.tsx'
 import { useLive } from './live.ts'
 import { Link, path, useTyped } from './router.tsx'
 import { Text } from './text.tsx'
-import { Freshness, Silent, Time } from './ui.tsx'
+import { Filter, Freshness, Silent, Time } from './ui.tsx'
 
 const keyOf = ({ clientId, user, host }: Client) => `${clientId} ${user} ${host}`
 
@@ -51,44 +52,35 @@ export function ClientList({
       <Freshness live={live} />
       <Silent nodes={live.data?.silent} />
       {live.data !== null && clients.length === 0 && (
-        <p class="empty">
-          {topic === undefined
-            ? 'No client is connected.'
-            : `No client that is connected now uses ${topic}.`}
-        </p>
+        <Empty title={words === '' ? 'No connected clients' : `No client matches “${words}”`}>
+          {words === '' && (
+            <p>
+              {topic === undefined
+                ? 'Producers and consumers appear here while they are connected.'
+                : `No connected client uses ${topic}.`}
+            </p>
+          )}
+        </Empty>
       )}
       {clients.length > 0 && (
-        <table class="rows fold clients">
-          <thead>
-            <tr>
-              <th>Client</th>
-              <th>Where</th>
-              <th>Writes</th>
-              <th>Reads</th>
-            </tr>
-          </thead>
-          <tbody>
-            {clients.map(client => (
-              <ClientRow
-                key={keyOf(client)}
-                client={client}
-                topic={topic ?? null}
-                ratesOf={ratesOf}
-              />
-            ))}
-          </tbody>
-        </table>
+        <Table
+          class="clients"
+          columns={[
+            text('Client ID'),
+            text('Connection'),
+            text('Produces to'),
+            text('Consumes from'),
+          ]}
+          rows={clients}
+          keyOf={keyOf}
+          cells={client => cellsOf(client, topic ?? null, ratesOf)}
+        />
       )}
     </>
   )
 }
 
-function ClientRow(props: {
-  readonly client: Client
-  readonly topic: string | null
-  readonly ratesOf: ReturnType<typeof useRates>
-}) {
-  const { client, topic, ratesOf } = props
+function cellsOf(client: Client, topic: string | null, ratesOf: ReturnType<typeof useRates>) {
   const { clientId, user, host, software, connections, sinceMs, errors } = client
   const topics = client.topics.filter(each => topic === null || each.topic === topic)
   const uses = (name: 'receivedBytes' | 'sentBytes', index: 0 | 1) =>
@@ -99,55 +91,53 @@ function ClientRow(props: {
         return (
           <div key={use.topic}>
             {topic === null && <Link to={path('topics', use.topic)}>{use.topic}</Link>}{' '}
-            <span class="muted">{rate === null ? size(use[name]) : `${size(rate)}/s`}</span>
+            <span class="muted">
+              {rate === null ? `${size(use[name])} in total` : `${size(rate)}/s`}
+            </span>
           </div>
         )
       })
-  return (
-    <tr>
-      <td>
-        <b>{clientId === '' ? <i class="none">without a name</i> : <Text>{clientId}</Text>}</b>{' '}
-        <span class="muted">{software}</span>
-        {errors.map(({ error, topic: about, message, count: times, lastMs }) => (
-          <div key={`${error}${about}`} class="warn">
-            ▲ {count(times)}× {about === null ? '' : `${about}: `}
-            <Text>{message}</Text> <span class="muted">last {ago(lastMs)}</span>
-          </div>
-        ))}
-      </td>
-      <td>
-        {host} <span class="muted">{user === 'ANONYMOUS' ? '' : `user ${user}`}</span>
-        <div class="muted">
-          {sinceMs === null ? (
-            'not connected now'
-          ) : (
-            <>
-              {plural(connections, 'connection')} since <Time ms={sinceMs} isShort />
-            </>
-          )}
+  return [
+    <>
+      <b>{clientId === '' ? <i class="none">no client ID</i> : <Text>{clientId}</Text>}</b>{' '}
+      <span class="muted">{software}</span>
+      {errors.map(({ error, topic: about, message, count: times, lastMs }) => (
+        <div key={`${error}${about}`} class="warn">
+          {plural(times, 'error')}
+          {about === null ? '' : ` on ${about}`}, most recently {ago(lastMs)}:{' '}
+          <Text>{message}</Text>
         </div>
-      </td>
-      <td data-label="writes">{uses('receivedBytes', 0)}</td>
-      <td data-label="reads">{uses('sentBytes', 1)}</td>
-    </tr>
-  )
+      ))}
+    </>,
+    <>
+      {host} <span class="muted">{user === 'ANONYMOUS' ? '' : `as ${user}`}</span>
+      <small>
+        {sinceMs === null ? (
+          'Disconnected'
+        ) : (
+          <>
+            {plural(connections, 'connection')}, opened <Time ms={sinceMs} isShort />
+          </>
+        )}
+      </small>
+    </>,
+    uses('receivedBytes', 0),
+    uses('sentBytes', 1),
+  ]
 }
 
 export function Clients() {
   const typed = useTyped('q')
-  const words = typed.text
   return (
     <main>
+      <PageHead
+        title="Clients"
+        about="The connected producers and consumers, and the errors that they received."
+      />
       <div class="bar">
-        <h1>Clients</h1>
-        <input
-          type="search"
-          aria-label="Client, user or address"
-          placeholder="client, user or address"
-          {...typed.input}
-        />
+        <Filter label="Filter by client ID, user or host" typed={typed} />
       </div>
-      <ClientList words={words} />
+      <ClientList words={typed.text} />
     </main>
   )
 }

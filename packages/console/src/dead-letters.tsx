@@ -8,7 +8,8 @@ import type {
 } from '@weir/console-api/types'
 import { useState } from 'preact/hooks'
 import { call, me } from './api.ts'
-import { count, plural } from './format.ts'
+import { count, plural, sentence } from './format.ts'
+import { Empty, Missing, number, PageHead, Table, text } from './layout.tsx'
 import { useLive, usePolled } from './live.ts'
 import { Link, path } from './router.tsx'
 import { tell } from './store.ts'
@@ -20,51 +21,49 @@ export function DeadLetters() {
   const topics = live.data?.topics ?? []
   return (
     <main>
-      <div class="bar">
-        <h1>Dead letters</h1>
-        <span class="muted">topics whose newest records say why they failed</span>
-      </div>
+      <PageHead
+        title="Dead letters"
+        about="Records that consumers could not process. A redrive sends them back to their original topic."
+      />
       <Freshness live={live} />
       <Silent nodes={live.data?.silent} />
       {live.data !== null && topics.length === 0 && (
-        <p class="empty">
-          No topic has dead letters. They are known by their headers, whatever the name of the
-          topic.
-        </p>
+        <Empty title="No dead-letter records">
+          <p>
+            A topic appears here when its newest records have the dead-letter headers of Kafka share
+            groups, Kafka Connect or Spring Kafka.
+          </p>
+        </Empty>
       )}
       {topics.length > 0 && (
-        <table class="rows fold">
-          <thead>
-            <tr>
-              <th>Topic</th>
-              <th class="number">Records</th>
-              <th>Newest</th>
-            </tr>
-          </thead>
-          <tbody>
-            {topics.map(({ topic, records, newestMs }) => (
-              <tr key={topic}>
-                <td>
-                  <Link isRow to={path('dead-letters', topic)}>
-                    {topic}
-                  </Link>
-                </td>
-                <td class="number" data-label={records === 1 ? 'record' : 'records'}>
-                  {count(records)}
-                </td>
-                <td>
-                  <Time ms={newestMs} />
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
+        <Table
+          columns={[
+            text('Dead-letter topic'),
+            number('Offsets', 'records and redrive notes'),
+            text('Newest record'),
+          ]}
+          rows={topics}
+          keyOf={({ topic }) => topic}
+          cells={({ topic, records, newestMs }) => [
+            <Link isRow to={path('dead-letters', topic)}>
+              {topic}
+            </Link>,
+            count(records),
+            <Time ms={newestMs} />,
+          ]}
+        />
       )}
     </main>
   )
 }
 
 const WATCH_MS = 1_000
+const LIST = ['Dead letters', '/dead-letters'] as const
+
+function searchFor(topic: string, reason: string): string {
+  const quoted = `"${reason.replace(/…$/, '').replace(/["\\]/g, '\\$&')}"`
+  return `${path('topics', topic)}?where=${encodeURIComponent(quoted)}`
+}
 
 export function DeadLetterTopic({ topic }: { readonly topic: string }) {
   const [isWatching, setWatching] = useState(false)
@@ -98,8 +97,9 @@ export function DeadLetterTopic({ topic }: { readonly topic: string }) {
         ...(limit === undefined ? {} : { limit }),
       }
       const { total, tooOften } = await call<RedriveEffect>('POST', 'redrives', body)
-      const rest = tooOften > 0 ? `; ${plural(tooOften, 'record')} died 3 times and stay` : ''
-      tell(`${plural(total, 'record')} on the way back${rest}`)
+      const rest =
+        tooOften > 0 ? ` It skips ${plural(tooOften, 'record')} that failed 3 times.` : ''
+      tell(`The redrive of ${plural(total, 'record')} has started.${rest}`)
       setError(null)
       setWatching(true)
       live.reload()
@@ -107,21 +107,23 @@ export function DeadLetterTopic({ topic }: { readonly topic: string }) {
       setError(failure as Error)
     }
   }
+  if (live.error?.status === 404)
+    return <Missing what="Topic" name={topic} error={live.error} list={LIST} />
   return (
     <main>
-      <div class="bar">
-        <h1>
-          <Link to="/dead-letters" class="muted">
-            Dead letters
-          </Link>
-          <span class="muted"> › </span>
-          <Link to={path('topics', topic)}>{topic}</Link>
-        </h1>
-        <span class="muted">
-          {data === null ? '' : plural(data.letters, 'record')}
-          {data?.isAll === false ? ', the newest ones' : ''}
-        </span>
-      </div>
+      <PageHead
+        title={topic}
+        crumbs={[LIST]}
+        about={
+          data === null
+            ? undefined
+            : `${data.isAll ? '' : 'The newest '}${plural(data.letters, 'dead-letter record')}, grouped by the reason for the failure.`
+        }
+      >
+        <Link class="button" to={path('topics', topic)}>
+          Open topic
+        </Link>
+      </PageHead>
       <Freshness live={live} />
       {data?.redrives
         .toReversed()
@@ -130,61 +132,18 @@ export function DeadLetterTopic({ topic }: { readonly topic: string }) {
           <RedriveState key={redrive.id} redrive={redrive} lack={lack} onFailure={setError} />
         ))}
       {reasons.length > 0 && (
-        <table class="rows fold">
-          <thead>
-            <tr>
-              <th>Reason</th>
-              <th class="number">Records</th>
-              <th class="number">Sent back</th>
-              <th>From</th>
-              <th>Newest</th>
-            </tr>
-          </thead>
-          <tbody>
-            {reasons.map(({ reason, count: records, sentBack, topics, newestMs }) => (
-              <tr key={reason}>
-                <td>
-                  <label>
-                    <input
-                      type="checkbox"
-                      data-row=""
-                      checked={chosen.has(reason)}
-                      onChange={() => toggle(reason)}
-                    />{' '}
-                    <Text>{reason}</Text>
-                  </label>{' '}
-                  <Link
-                    class="muted"
-                    to={`${path('topics', topic)}?where=${encodeURIComponent(`"${reason.replace(/…$/, '').replace(/["\\]/g, '\\$&')}"`)}`}
-                  >
-                    records
-                  </Link>
-                </td>
-                <td class="number" data-label={records === 1 ? 'record' : 'records'}>
-                  {count(records)}
-                </td>
-                <td class="number" data-label="sent back">
-                  {count(sentBack)}
-                </td>
-                <td>{topics.join(', ')}</td>
-                <td>
-                  <Time ms={newestMs} isShort />
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
+        <Reasons topic={topic} reasons={reasons} chosen={chosen} toggle={toggle} />
       )}
       <Failure error={error} />
       {reasons.length > 0 && (
         <div class="bar redrive">
           <span role="status">
             {chosen.size === 0
-              ? 'Choose reasons to send their records back.'
-              : `${plural(left, 'record')} ${left === 1 ? 'goes' : 'go'} back to ${targets.join(', ')}.`}
+              ? 'Select the reasons whose records you want to redrive.'
+              : `${plural(left, 'record')} will be sent back to ${targets.join(', ')}.`}
           </span>
           <label class="right">
-            at most{' '}
+            At most{' '}
             <input
               type="number"
               min="1"
@@ -192,17 +151,56 @@ export function DeadLetterTopic({ topic }: { readonly topic: string }) {
               value={rate}
               onInput={event => setRate(event.currentTarget.value)}
             />{' '}
-            a second
+            records/s
           </label>
           <Button lack={lack} disabled={left === 0} onClick={() => void send(1)}>
-            Try one
+            Redrive one
           </Button>
           <Button class="primary" lack={lack} disabled={left === 0} onClick={() => void send()}>
-            Send back {left === 0 ? '' : count(left)}
+            Redrive {left === 0 ? '' : count(left)}
           </Button>
         </div>
       )}
     </main>
+  )
+}
+
+function Reasons(props: {
+  readonly topic: string
+  readonly reasons: LetterSummary['reasons']
+  readonly chosen: ReadonlySet<string>
+  readonly toggle: (reason: string) => void
+}) {
+  const { topic, reasons, chosen, toggle } = props
+  return (
+    <Table
+      columns={[
+        text('Reason'),
+        number('Records'),
+        number('Redriven', 'already sent back'),
+        text('Original topic'),
+        text('Newest record'),
+        text('Action'),
+      ]}
+      rows={reasons}
+      keyOf={({ reason }) => reason}
+      cells={({ reason, count: records, sentBack, topics, newestMs }) => [
+        <label>
+          <input
+            type="checkbox"
+            data-row=""
+            checked={chosen.has(reason)}
+            onChange={() => toggle(reason)}
+          />
+          <Text>{reason}</Text>
+        </label>,
+        count(records),
+        count(sentBack),
+        topics.join(', '),
+        <Time ms={newestMs} isShort />,
+        <Link to={searchFor(topic, reason)}>View records</Link>,
+      ]}
+    />
   )
 }
 
@@ -218,16 +216,17 @@ function RedriveState(props: {
     <div class={`note ${failure === null ? '' : 'bad'}`}>
       <div class="bar progress">
         <span role="status">
-          {count(sent)} of {count(total)} sent back{' '}
+          {count(sent)} of {plural(total, 'record')} redriven.{' '}
           {endedMs !== null && (
             <>
-              {failure ?? (isCancelled ? 'and stopped' : '')} <Time ms={endedMs} isShort />
+              The redrive {failure !== null ? 'failed' : isCancelled ? 'was stopped' : 'finished'}{' '}
+              <Time ms={endedMs} isShort />. {failure !== null && sentence(failure)}
             </>
           )}
         </span>
         {endedMs === null && (
           <>
-            <progress max={Math.max(1, total)} value={sent} aria-label="Sent back" />
+            <progress max={Math.max(1, total)} value={sent} aria-label="Redriven" />
             <Button lack={lack} onClick={stop}>
               Stop
             </Button>

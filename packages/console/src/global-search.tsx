@@ -3,6 +3,7 @@
 import type { Names } from '@weir/console-api/types'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { call, me } from './api.ts'
+import { Icon } from './icons.tsx'
 import { go, path } from './router.tsx'
 import { Text } from './text.tsx'
 
@@ -95,11 +96,12 @@ export function GlobalSearch() {
   }
   return (
     <div class="global">
+      <Icon name="search" />
       <input
         ref={input}
         type="text"
-        aria-label="Go to a topic or group, or find a text"
-        placeholder="/  topic, group, or text in records"
+        aria-label="Search topics, groups and records"
+        placeholder="Search topics, groups and records ( / )"
         autocomplete="off"
         spellcheck={false}
         role="combobox"
@@ -119,7 +121,7 @@ export function GlobalSearch() {
         onKeyDown={onKeyDown}
       />
       {isOpen && text !== '' && (
-        <div class="found" id="found" role="listbox" aria-label="Found">
+        <div class="found" id="found" role="listbox" aria-label="Results">
           {found.map((each, index) => (
             <div
               key={each.to}
@@ -140,7 +142,7 @@ export function GlobalSearch() {
               aria-selected="true"
               onMouseDown={() => open(inRecords(text))}
             >
-              <span>Find “{text}” in the records of the last hour</span>
+              <span>Search for “{text}” in the records of the last hour</span>
             </div>
           )}
         </div>

@@ -1,118 +1,153 @@
-// One group: is it behind, how long, does it catch up, and who reads what.
+// One consumer group: its lag, whether it catches up, and which member reads which partition.
 
-import type { Group, GroupHistory } from '@weir/console-api/types'
+import type { Group, GroupHistory, GroupStatus } from '@weir/console-api/types'
 import { useEffect, useState } from 'preact/hooks'
 import { call } from './api.ts'
-import { Chart } from './chart.tsx'
-import { ago, count, duration, exactTime, plural, rate } from './format.ts'
-import { Loss } from './groups.tsx'
+import { Chart, RANGES } from './chart.tsx'
+import { ago, count, duration, exactTime, rate } from './format.ts'
+import { Behind, Lag, lossOf, TimeLag } from './groups.tsx'
+import {
+  Badge,
+  Card,
+  Missing,
+  number,
+  PageHead,
+  Stat,
+  Switch,
+  Table,
+  type Tone,
+  text,
+} from './layout.tsx'
 import { useLive, usePolled } from './live.ts'
-import { MoveForm } from './move-form.tsx'
+import { ResetForm } from './reset-form.tsx'
 import { go, Link, path } from './router.tsx'
 import { Text } from './text.tsx'
 import { Button, Failure, Freshness } from './ui.tsx'
 
-const HISTORY_MS = 5 * 60_000
-const BAD: ReadonlySet<string> = new Set([
-  'falling behind',
-  'stalled',
-  'nobody reads',
-  'lag unknown',
-])
+const HISTORY_MS = 30_000
+const GROUPS = ['Consumer groups', '/groups'] as const
 
-function toneOf({ status, lostRecords }: Group): string {
-  if (BAD.has(status) || lostRecords > 0) return 'bad'
-  return status === 'caught up' || status === 'catching up' ? 'good' : 'warn'
-}
-
-/** The answer to "does it catch up?". */
-function sentence(group: Group): string {
-  const { status, readsPerSecond, getsPerSecond, caughtUpMs, records } = group
-  const pace = `It reads ${rate(readsPerSecond ?? 0)}/s and gets ${rate(getsPerSecond)}/s`
-  if (status === 'lag unknown') {
-    return `The lag of ${group.unknownPartitions?.join(', ')} is unknown, because no leader responds. The totals leave it out.`
-  }
-  if (records === 0 && group.lostRecords > 0) return 'No records are left to read.'
-  if (status === 'caught up') return records === 0 ? 'Everything is read.' : `${pace}: it keeps up.`
-  if (status === 'nobody reads') {
-    return `${plural(records, 'record')} wait and nobody reads them. Start a member of the group.`
-  }
-  if (status === 'stalled') {
-    return 'Records wait, and nothing was committed in the last 5 minutes: the members are connected but stuck, or never commit.'
-  }
-  if (caughtUpMs !== null) return `${pace}: at this pace it has caught up ${ago(caughtUpMs)}.`
-  if (status === 'behind')
-    return 'It has committed too little in the last 5 minutes to tell its pace.'
-  if ((readsPerSecond ?? 0) > getsPerSecond) return `${pace}: it catches up very slowly.`
-  return `${pace}: at this pace it never catches up. More members help, up to one a partition.`
+const STATUSES: Readonly<Record<GroupStatus, readonly [label: string, tone: Tone]>> = {
+  'caught up': ['Caught up', 'good'],
+  'catching up': ['Catching up', 'good'],
+  'keeping its distance': ['Steady lag', 'warn'],
+  behind: ['Lagging', 'warn'],
+  'nobody reads': ['No members', 'warn'],
+  'falling behind': ['Falling behind', 'bad'],
+  stalled: ['Stalled', 'bad'],
+  'lag unknown': ['Lag unknown', 'bad'],
 }
 
 export function GroupPage({ name }: { readonly name: string }) {
   const live = useLive<Group>(`groups/${encodeURIComponent(name)}`)
-  const history = usePolled<GroupHistory>(`groups/${encodeURIComponent(name)}/history`, HISTORY_MS)
-  const [isMoving, setMoving] = useState(false)
+  const [isResetting, setResetting] = useState(false)
   const group = live.data
   const isQueue = group?.type === 'share'
   useEffect(() => {
     // A share group has no offsets to show.
     if (isQueue) go(path('queues', name), true)
   }, [isQueue])
+  if (live.error?.status === 404)
+    return <Missing what="Group" name={name} error={live.error} list={GROUPS} />
+  const [label, tone] =
+    (group?.lostRecords ?? 0) > 0
+      ? (['Records lost', 'bad'] as const)
+      : STATUSES[group?.status ?? 'behind']
   return (
     <main>
-      <div class="bar">
-        <h1>
-          <Link to="/groups" class="muted">
-            Groups
-          </Link>
-          <span class="muted"> › </span>
-          <Text>{name}</Text>
-        </h1>
-        {group !== null && (
-          <span class="facts">
-            <b class={toneOf(group)}>
-              {BAD.has(group.status) ? '▲ ' : ''}
-              {group.lostRecords > 0 ? 'lost records' : group.status}
-            </b>
-            <span class="muted">
-              {' · '}
-              {group.behindMs === 0 ? '' : `${duration(group.behindMs)} behind · `}
-              {group.status === 'lag unknown' ? 'at least ' : ''}
-              {plural(group.records, 'record')} to read · {plural(group.members, 'member')}
-            </span>
-          </span>
-        )}
-        <Button class="right" lack={group?.lacks.move} onClick={() => setMoving(true)}>
-          Move offsets…
+      <PageHead
+        title={name}
+        crumbs={[GROUPS]}
+        badge={group !== null && <Badge tone={tone}>{label}</Badge>}
+        about={group?.summary}
+      >
+        <Button
+          lack={group?.lacks.move}
+          disabled={group === null}
+          onClick={() => setResetting(true)}
+        >
+          Reset offsets…
         </Button>
-      </div>
+      </PageHead>
       <Freshness live={live} />
       {group !== null && (
         <>
-          <p class={BAD.has(group.status) ? 'note warn' : 'note'}>
-            {sentence(group)} <Loss lossMs={group.lossMs} lost={group.lostRecords} />
-          </p>
-          <WaitingReset group={group} onChanged={() => live.reload()} />
-          {history.data !== null && (
-            <Chart
-              title="Time behind in the last 24 h"
-              timeMs={history.data.timeMs}
-              values={history.data.behindMs}
-              format={duration}
-            />
+          {group.lossSummary && (group.lostRecords > 0 || group.status !== 'caught up') && (
+            <p class={`note ${group.lostRecords > 0 ? 'bad' : 'warn'}`}>
+              <Text>{group.lossSummary}</Text>
+            </p>
           )}
+          <WaitingReset group={group} onChanged={() => live.reload()} />
+          <Figures group={group} />
+          <History name={name} />
           <Partitions group={group} />
         </>
       )}
-      {isMoving && group !== null && (
-        <MoveForm
+      {isResetting && group !== null && (
+        <ResetForm
           group={group}
           onClose={() => {
-            setMoving(false)
+            setResetting(false)
             live.reload()
           }}
         />
       )}
     </main>
+  )
+}
+
+function Figures({ group }: { readonly group: Group }) {
+  const { members, state, readsPerSecond, getsPerSecond, lastCommitMs } = group
+  return (
+    <dl class="stats">
+      <Stat label="Lag" hint="records not consumed yet">
+        <Lag group={group} />
+      </Stat>
+      <Stat label="Time lag" hint="age of the oldest of them">
+        <TimeLag group={group} />
+      </Stat>
+      <Stat label="Consume rate" hint="records per second">
+        {readsPerSecond === null ? '–' : rate(readsPerSecond)}
+      </Stat>
+      <Stat label="Produce rate" hint="records per second">
+        {rate(getsPerSecond)}
+      </Stat>
+      <Stat label="Members" hint={`state: ${state}`}>
+        {count(members)}
+      </Stat>
+      <Stat label="Last commit">{lastCommitMs ? ago(lastCommitMs) : '–'}</Stat>
+    </dl>
+  )
+}
+
+function History({ name }: { readonly name: string }) {
+  const [rangeMs, setRange] = useState<number>(RANGES[1][1])
+  const { data, error } = usePolled<GroupHistory>(
+    `groups/${encodeURIComponent(name)}/history?rangeMs=${rangeMs}`,
+    HISTORY_MS,
+  )
+  const chart = {
+    timeMs: data?.timeMs ?? [],
+    emptyText:
+      data === null && error === null ? 'Loading…' : 'No history is available for this range.',
+  }
+  return (
+    <Card
+      title="Lag over time"
+      action={<Switch label="Time range" choices={RANGES} value={rangeMs} onChange={setRange} />}
+    >
+      <div class="pairs">
+        <Chart {...chart} title="Lag" values={data?.records ?? []} format={count} />
+        <Chart
+          {...chart}
+          title="Time lag"
+          values={data?.behindMs ?? []}
+          format={duration}
+          isDuration
+          isSecond
+        />
+      </div>
+    </Card>
   )
 }
 
@@ -138,11 +173,11 @@ function WaitingReset({
       <div class="bar">
         <span role="status">
           {waitingMove === null
-            ? 'An offset reset was waiting when its node stopped, and it was not applied. Reset the offsets again if you still need it. Changes has the details.'
-            : `An offset reset waits${until} for the last member to leave (${waitingMove}).`}
+            ? 'An offset reset was pending when its broker stopped, and it was not applied. Reset the offsets again if you still need to. The Changes page has the details.'
+            : `A request to ${waitingMove} is pending. It waits${until} for the last member to leave.`}
         </span>
         <Button lack={group.lacks.move} onClick={cancel}>
-          {waitingMove === null ? 'Dismiss' : 'Cancel'}
+          {waitingMove === null ? 'Dismiss' : 'Cancel reset'}
         </Button>
       </div>
       <Failure error={error} />
@@ -151,61 +186,59 @@ function WaitingReset({
 }
 
 function Partitions({ group }: { readonly group: Group }) {
+  const rows = [
+    ...(group.unknownPartitions ?? []).map(place => ({ place, known: null })),
+    ...group.partitions.map(known => ({ place: `${known.topic}/${known.partition}`, known })),
+  ]
+  if (rows.length === 0) return null
   return (
-    <div class="scroll">
-      <table class="rows fold">
-        <thead>
-          <tr>
-            <th>Partition</th>
-            <th class="number">Behind</th>
-            <th class="number">To read</th>
-            <th class="number">Read to</th>
-            <th class="number">End</th>
-            <th>Reader</th>
-            <th>Loss</th>
-          </tr>
-        </thead>
-        <tbody>
-          {group.partitions.map(each => (
-            <tr key={`${each.topic}/${each.partition}`}>
-              <td>
-                <Link isRow to={`${path('topics', each.topic)}?partition=${each.partition}`}>
-                  {each.topic}/{each.partition}
-                </Link>
-              </td>
-              <td class="number" data-label="behind">
-                {each.behindMs === 0 ? <span class="muted">0</span> : duration(each.behindMs)}
-              </td>
-              <td class="number" data-label="to read">
-                {count(each.records)}
-              </td>
-              <td class="number" data-label="read to">
-                {each.committed === null ? (
-                  <span class="warn">never committed</span>
-                ) : (
-                  count(each.committed)
-                )}
-              </td>
-              <td class="number muted" data-label="end">
-                {count(each.end)}
-              </td>
-              <td>
-                {each.member === null ? (
-                  <span class="muted">nobody</span>
+    <Card title="Partitions">
+      <Table
+        columns={[
+          text('Partition'),
+          number('Committed offset', 'next record to consume'),
+          number('End offset', 'next record to be written'),
+          number('Lag', 'the difference'),
+          number('Time lag'),
+          text('Member', 'assigned consumer'),
+          text('Retention'),
+        ]}
+        rows={rows}
+        keyOf={({ place }) => place}
+        cells={({ place, known }) =>
+          known === null
+            ? [
+                place,
+                '–',
+                '–',
+                <span class="warn">unknown</span>,
+                '–',
+                <Badge tone="bad">No leader</Badge>,
+                null,
+              ]
+            : [
+                <Link
+                  isRow
+                  to={`${path('topics', known.topic)}?start=offset&partition=${known.partition}&offset=${known.committed ?? known.start}`}
+                >
+                  {place}
+                </Link>,
+                known.committed === null ? <span class="warn">none</span> : count(known.committed),
+                count(known.end),
+                count(known.records),
+                <Behind ms={known.behindMs} />,
+                known.member === null ? (
+                  <span class="muted">unassigned</span>
                 ) : (
                   <>
-                    <Text>{each.member.clientId}</Text>{' '}
-                    <span class="muted">{each.member.host}</span>
+                    <Text>{known.member.clientId}</Text>{' '}
+                    <span class="muted">{known.member.host}</span>
                   </>
-                )}
-              </td>
-              <td>
-                <Loss lossMs={each.lossMs} lost={each.lostRecords} />
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
+                ),
+                lossOf(known),
+              ]
+        }
+      />
+    </Card>
   )
 }

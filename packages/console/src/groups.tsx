@@ -1,136 +1,130 @@
-// All groups: who is behind, how long, and what will be lost.
+// The list of consumer groups, with their lag and the records that retention threatens.
 
-import type { GroupColumns } from '@weir/console-api/types'
+import type { GroupColumns, GroupRow } from '@weir/console-api/types'
 import { count, duration, plural } from './format.ts'
+import { Badge, Empty, number, PageHead, Table, text } from './layout.tsx'
 import { useLive } from './live.ts'
 import { Link, path, useTyped } from './router.tsx'
 import { Text } from './text.tsx'
-import { Freshness, Silent } from './ui.tsx'
+import { Filter, Freshness, Silent } from './ui.tsx'
 
 const MINUTE = 60_000
 const HOUR = 60 * MINUTE
 
+/** The consumer groups, with the highest time lag first. Share groups are on the page of queues. */
+export function groupRows(groups: GroupColumns | null): GroupRow[] {
+  if (groups === null) return []
+  return groups.name
+    .map((name, index) => ({
+      name,
+      state: groups.state[index] ?? '',
+      type: groups.type[index] ?? '',
+      members: groups.members[index] ?? 0,
+      records: groups.records[index] ?? 0,
+      unknownPartitions: groups.unknownPartitions[index] ?? [],
+      behindMs: groups.behindMs[index] ?? 0,
+      lostRecords: groups.lostRecords[index] ?? 0,
+      lossMs: groups.lossMs[index] ?? null,
+      topics: groups.topics[index] ?? [],
+      topicBehindMs: groups.topicBehindMs[index] ?? [],
+    }))
+    .filter(({ type }) => type !== 'share')
+    .sort((a, b) => b.behindMs - a.behindMs)
+}
+
 export function Groups() {
   const typed = useTyped('q')
   const live = useLive<GroupColumns>('groups')
-  const words = typed.text.toLowerCase()
-  const groups = live.data
-  const rows = (groups?.name ?? [])
-    .map((name, index) => ({ name, index }))
-    // Share groups have a page of their own: they have no offsets.
-    .filter(({ name, index }) => {
-      return groups?.type[index] !== 'share' && name.toLowerCase().includes(words)
-    })
-    // The ones that wait longest are why one looks here.
-    .sort((a, b) => (groups?.behindMs[b.index] ?? 0) - (groups?.behindMs[a.index] ?? 0))
+  const all = groupRows(live.data)
+  const shown = all.filter(({ name }) => name.toLowerCase().includes(typed.text.toLowerCase()))
   return (
     <main>
+      <PageHead
+        title="Consumer groups"
+        about="The consumers of a group share the partitions of its topics and commit their progress."
+      />
       <div class="bar">
-        <h1>Groups</h1>
-        <input
-          type="search"
-          aria-label="Part of the name"
-          placeholder="part of the name"
-          {...typed.input}
-        />
+        <Filter label="Filter by name" typed={typed} />
         <span class="muted" role="status">
-          {groups === null
-            ? ''
-            : `${count(rows.length)} of ${count(groups.type.filter(type => type !== 'share').length)}`}
+          {live.data !== null && `${count(shown.length)} of ${plural(all.length, 'group')}`}
         </span>
       </div>
       <Freshness live={live} />
-      <Silent nodes={groups?.silent} />
-      {groups !== null && rows.length === 0 && words === '' && (
-        <section class="empty">
-          <p>No group with offsets reads here yet. A consumer with a group id makes one:</p>
+      <Silent nodes={live.data?.silent} />
+      {live.data !== null && all.length === 0 && (
+        <Empty title="No consumer groups yet">
+          <p>A group appears when a consumer with a group ID connects:</p>
           <pre>weir consume TOPIC --group my-service</pre>
-        </section>
+        </Empty>
       )}
-      {groups !== null && rows.length > 0 && (
-        <GroupTable groups={groups} indexes={rows.map(row => row.index)} />
-      )}
+      {all.length > 0 && shown.length === 0 && <Empty title={`No group matches “${typed.text}”`} />}
+      {shown.length > 0 && <GroupTable groups={shown} />}
     </main>
   )
 }
 
-export function GroupTable(props: {
-  readonly groups: GroupColumns
-  readonly indexes: readonly number[]
-}) {
-  const { groups, indexes } = props
+export function GroupTable({ groups }: { readonly groups: readonly GroupRow[] }) {
   return (
-    <div class="scroll">
-      <table class="rows fold">
-        <thead>
-          <tr>
-            <th>Group</th>
-            <th class="number">Behind</th>
-            <th class="number">Records to read</th>
-            <th>Members</th>
-            <th>Topics</th>
-            <th>Loss</th>
-          </tr>
-        </thead>
-        <tbody>
-          {indexes.map(index => {
-            const name = groups.name[index] ?? ''
-            const topics = groups.topics[index] ?? []
-            const members = groups.members[index] ?? 0
-            return (
-              <tr key={name}>
-                <td>
-                  <Link isRow to={path('groups', name)}>
-                    <Text>{name}</Text>
-                  </Link>
-                </td>
-                <td class="number" data-label="behind">
-                  {(groups.unknownPartitions[index]?.length ?? 0) > 0 ? (
-                    <b class="warn">▲ unknown</b>
-                  ) : (
-                    <Behind ms={groups.behindMs[index] ?? 0} />
-                  )}
-                </td>
-                <td class="number" data-label="to read">
-                  {(groups.unknownPartitions[index]?.length ?? 0) > 0 ? 'at least ' : ''}
-                  {count(groups.records[index] ?? 0)}
-                </td>
-                <td>{members === 0 ? <span class="muted">nobody reads</span> : members}</td>
-                <td class="muted">
-                  {topics.slice(0, 3).join(', ')}
-                  {topics.length > 3 ? ` and ${topics.length - 3} more` : ''}
-                </td>
-                <td>
-                  <Loss
-                    lossMs={groups.lossMs[index] ?? null}
-                    lost={groups.lostRecords[index] ?? 0}
-                  />
-                </td>
-              </tr>
-            )
-          })}
-        </tbody>
-      </table>
-    </div>
+    <Table
+      columns={[
+        text('Group'),
+        text('State'),
+        number('Members', 'active consumers'),
+        number('Lag', 'records not consumed'),
+        number('Time lag', 'age of the oldest of them'),
+        text('Topics'),
+        text('Retention', 'risk to unconsumed records'),
+      ]}
+      rows={groups}
+      keyOf={({ name }) => name}
+      cells={group => [
+        <GroupLink name={group.name} />,
+        <Badge
+          tone={group.state === 'Stable' ? 'good' : group.state === 'Empty' ? 'muted' : 'warn'}
+        >
+          {group.state}
+        </Badge>,
+        group.members,
+        <Lag group={group} />,
+        <TimeLag group={group} />,
+        group.topics.slice(0, 3).join(', ') +
+          (group.topics.length > 3 ? ` and ${group.topics.length - 3} more` : ''),
+        lossOf(group),
+      ]}
+    />
   )
+}
+
+export function GroupLink({ name }: { readonly name: string }) {
+  return (
+    <Link isRow to={path('groups', name)}>
+      <Text>{name}</Text>
+    </Link>
+  )
+}
+
+const hasGaps = (group: GroupRow) => (group.unknownPartitions?.length ?? 0) > 0
+
+export function Lag({ group }: { readonly group: GroupRow }) {
+  if (!hasGaps(group)) return <>{count(group.records)}</>
+  return (
+    <span class="warn">{group.records === 0 ? 'unknown' : `at least ${count(group.records)}`}</span>
+  )
+}
+
+export function TimeLag({ group }: { readonly group: GroupRow }) {
+  return hasGaps(group) ? <span class="warn">unknown</span> : <Behind ms={group.behindMs} />
 }
 
 export function Behind({ ms }: { readonly ms: number }) {
-  // Readers have a moment's records before them all the time.
-  if (ms < 5_000) return <span class="good">caught up</span>
-  const level = ms > HOUR ? 'bad' : ms > 5 * MINUTE ? 'warn' : ''
-  return (
-    <b class={level}>
-      {level === '' ? '' : '▲ '}
-      {duration(ms)}
-    </b>
-  )
+  const tone = ms > HOUR ? 'bad' : ms > 5 * MINUTE ? 'warn' : ''
+  return <span class={tone}>{ms > 0 && ms < 1_000 ? '< 1 s' : duration(ms)}</span>
 }
 
-/** What retention deletes before the group reads it. */
-export function Loss({ lossMs, lost }: { readonly lossMs: number | null; readonly lost: number }) {
-  if (lost > 0) return <b class="bad">▲ {plural(lost, 'record')} lost</b>
-  if (lossMs === null || lossMs - Date.now() > 24 * HOUR) return null
-  const left = lossMs - Date.now()
-  return <b class="warn">▲ loses records {left < MINUTE ? 'now' : `in ${duration(left)}`}</b>
+/** The unconsumed records that retention has deleted, or can delete within a day. */
+export function lossOf({ lossMs, lostRecords }: Pick<GroupRow, 'lossMs' | 'lostRecords'>) {
+  if (lostRecords > 0) return <Badge tone="bad">{plural(lostRecords, 'record')} lost</Badge>
+  if (lossMs === null || lossMs - Date.now() > 24 * HOUR) return <span class="muted">–</span>
+  const leftMs = lossMs - Date.now()
+  return <Badge tone="warn">Can expire {leftMs < 1_000 ? 'now' : `in ${duration(leftMs)}`}</Badge>
 }

@@ -1,7 +1,7 @@
 // Shows JSON indented and coloured, token by token: it is never parsed and printed again, so long numbers,
 // order and duplicate keys stay as they are.
 
-import { visible } from './text.tsx'
+import { marked } from './text.tsx'
 
 type Kind = 'key' | 'string' | 'number' | 'word' | 'mark'
 
@@ -68,14 +68,20 @@ export function linesOf(text: string): string[] {
   return (tokens === null ? text : indented(tokens).join('')).split('\n')
 }
 
-export function Json({ tokens }: { readonly tokens: readonly Token[] }) {
+export function Json({
+  tokens,
+  terms,
+}: {
+  readonly tokens: readonly Token[]
+  readonly terms?: readonly string[]
+}) {
   const shown = indented(tokens).map((text, index) => {
     const kind = tokens[index]?.kind
     return kind === 'mark' ? (
       text
     ) : (
       <span key={index} class={`json-${kind}`}>
-        {visible(text)}
+        {marked(text, terms)}
       </span>
     )
   })

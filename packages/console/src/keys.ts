@@ -6,18 +6,19 @@ import { Store } from './store.ts'
 export const isHelpOpen = new Store(false)
 
 export const KEYS: readonly (readonly [keys: string, what: string])[] = [
-  ['/', 'go to a topic or group by its name'],
-  ['j  k', 'next and previous row'],
-  ['Enter', 'open the row'],
-  ['Esc', 'close, or go back'],
-  ['g o', 'overview'],
-  ['g t', 'topics'],
-  ['g g', 'groups'],
-  ['g q', 'queues'],
-  ['g s', 'schemas'],
-  ['g a', 'access'],
-  ['g c', 'clients'],
-  ['?', 'this list'],
+  ['/', 'Search topics, groups and records'],
+  ['j  k', 'Move to the next or previous row'],
+  ['Enter', 'Open the row'],
+  ['Esc', 'Close, or go back'],
+  ['g o', 'Go to Overview'],
+  ['g t', 'Go to Topics'],
+  ['g g', 'Go to Consumer groups'],
+  ['g q', 'Go to Queues'],
+  ['g s', 'Go to Schemas'],
+  ['g b', 'Go to Brokers'],
+  ['g a', 'Go to Access'],
+  ['g c', 'Go to Clients'],
+  ['?', 'Show this list'],
 ]
 
 const PAGES: Readonly<Record<string, string>> = {
@@ -26,6 +27,7 @@ const PAGES: Readonly<Record<string, string>> = {
   g: '/groups',
   q: '/queues',
   s: '/schemas',
+  b: '/nodes',
   a: '/access',
   c: '/clients',
 }

@@ -3,7 +3,7 @@
 
 import type { Difference } from '@weir/console-api/types'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { CallError, call, loadMe, me } from './api.ts'
+import { CallError, call, loadMe, me, unreachable } from './api.ts'
 
 export interface Live<T> {
   readonly data: T | null
@@ -185,10 +185,7 @@ export function useLive<T>(path: string | null): Live<T> {
   useEffect(() => (path === null ? undefined : answers.watch(path, () => render({}))), [path])
   const answer = path === null ? null : answers.get(path)
   const { staleSince } = answers
-  const lost =
-    staleSince === null
-      ? null
-      : new CallError(0, `no answer from ${location.host}`, 'is the node running?')
+  const lost = staleSince === null ? null : unreachable()
   return {
     data: (answer?.value ?? null) as T | null,
     error: answer?.error ?? lost,

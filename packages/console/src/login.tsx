@@ -3,6 +3,7 @@
 import type { Me } from '@weir/console-api/types'
 import { useState } from 'preact/hooks'
 import { call, loadMe } from './api.ts'
+import { Field } from './layout.tsx'
 import { Dialog, Failure } from './ui.tsx'
 
 export function Login({ who, onClose }: { readonly who: Me; readonly onClose: () => void }) {
@@ -24,25 +25,22 @@ export function Login({ who, onClose }: { readonly who: Me; readonly onClose: ()
       <form onSubmit={logIn}>
         {hasPassword ? (
           <>
-            <label class="field">
-              User
+            <Field label="User">
               <input name="user" autofocus required autocomplete="username" />
-            </label>
-            <label class="field">
-              Password
+            </Field>
+            <Field label="Password">
               <input name="password" type="password" required autocomplete="current-password" />
-            </label>
+            </Field>
           </>
         ) : (
           <>
             <p>
-              This node has no users. The address on the terminal where it was started logs in once;{' '}
-              <code>weir console</code> makes a new one.
+              This cluster has no users. Run <code>weir console --print</code> on the broker's
+              machine, and open the address that it prints or paste its code here.
             </p>
-            <label class="field">
-              Code
+            <Field label="Login code">
               <input name="code" required autocomplete="off" />
-            </label>
+            </Field>
           </>
         )}
         <Failure error={error} />

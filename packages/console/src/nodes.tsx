@@ -1,106 +1,129 @@
-// The nodes of the cluster: which is away, since when, and how full their disks are.
+// The brokers of the cluster, with their state, load and disks.
 
-import type { ClusterNode, ClusterNodes } from '@weir/console-api/types'
-import { count, size } from './format.ts'
+import type { ClusterNode, ClusterNodes, Disk } from '@weir/console-api/types'
+import { ago, bytesPerSecond, count, exactTime, plural, size } from './format.ts'
+import { Badge, Card, number, PageHead, Table, text } from './layout.tsx'
 import { useLive } from './live.ts'
-import { diskText } from './overview.tsx'
-import { Freshness, Time } from './ui.tsx'
+import { isUtc, useStore } from './store.ts'
+import { Freshness } from './ui.tsx'
 
 export function Nodes() {
   const live = useLive<ClusterNodes>('nodes')
   const nodes = live.data?.nodes ?? []
-  const versions = new Set(nodes.flatMap(({ version }) => version ?? []))
+  const disks = nodes.flatMap(({ nodeId, disks = [] }) => disks.map(disk => ({ nodeId, ...disk })))
   return (
     <main>
-      <div class="bar">
-        <h1>Nodes</h1>
-        {versions.size === 1 && (
-          <span class="muted">version {[...versions][0]} on all that answer</span>
-        )}
-      </div>
+      <PageHead title="Brokers" about="The servers that store partitions and serve clients." />
       <Freshness live={live} />
-      {nodes.length > 0 && (
-        <div class="scroll">
-          <table class="rows fold">
-            <thead>
-              <tr>
-                <th>Node</th>
-                <th>State</th>
-                <th class="number">In</th>
-                <th class="number">Out</th>
-                <th class="number">Connections</th>
-                <th class="number">Partitions</th>
-                <th>Disk</th>
-              </tr>
-            </thead>
-            <tbody>
-              {nodes.map(node => (
-                <NodeRow key={node.nodeId} node={node} hasOneVersion={versions.size <= 1} />
-              ))}
-            </tbody>
-          </table>
-        </div>
+      {nodes.length > 0 && <BrokerTable nodes={nodes} />}
+      {disks.length > 0 && (
+        <Card title="Log directories">
+          <Table
+            columns={[
+              text('Path'),
+              number('Broker'),
+              text('Disk usage'),
+              number('Free'),
+              text('Forecast'),
+            ]}
+            rows={disks}
+            keyOf={({ nodeId, path }) => `${nodeId} ${path}`}
+            cells={disk => [
+              <code>{disk.path}</code>,
+              disk.nodeId,
+              <DiskUsage disk={disk} />,
+              disk.totalBytes === 0 ? '–' : size(disk.freeBytes),
+              forecastOf(disk),
+            ]}
+          />
+        </Card>
       )}
     </main>
   )
 }
 
-function NodeRow({
-  node,
-  hasOneVersion,
-}: {
-  readonly node: ClusterNode
-  readonly hasOneVersion: boolean
-}) {
-  const {
-    nodeId,
-    address,
-    rack,
-    isActive,
-    isController,
-    isLeader,
-    silent,
-    lastSeenMs,
-    disks = [],
-  } = node
-  const role = isLeader ? 'leads the controllers' : isController ? 'controller' : 'broker'
+function forecastOf({ isOnline, failure, freeBytes, totalBytes, growthBytesPerDay }: Disk): string {
+  if (!isOnline || totalBytes === 0) return failure ?? '–'
+  if (growthBytesPerDay <= 0) return 'Not growing'
+  const days = freeBytes / growthBytesPerDay
+  if (days > 365) return 'Room for more than a year'
+  return days < 1 ? 'Full within a day' : `Full in about ${plural(Math.round(days), 'day')}`
+}
+
+function DiskUsage({ disk }: { readonly disk: Disk }) {
+  if (!disk.isOnline) return <Badge tone="bad">Offline</Badge>
+  if (disk.totalBytes === 0) return <span class="muted">unknown</span>
+  const percent = Math.round((1 - disk.freeBytes / disk.totalBytes) * 100)
   return (
-    <tr>
-      <td>
-        <b>{nodeId}</b> <span class="muted">{address}</span>
-        {rack === null || rack === '' ? '' : <span class="muted"> · {rack}</span>}
-      </td>
-      <td class="state">
-        {silent === null ? (
-          <span class="good">● {role}</span>
-        ) : (
-          <>
-            <b class="bad">▲ {isActive ? 'silent' : 'away'}</b>{' '}
-            {lastSeenMs !== null && <Time ms={lastSeenMs} />}
-          </>
-        )}
-        {!hasOneVersion && <span class="warn"> version {node.version}</span>}
-      </td>
-      <td class="number" data-label="in">
-        {size(node.bytesInPerSecond ?? 0)}/s
-      </td>
-      <td class="number" data-label="out">
-        {size(node.bytesOutPerSecond ?? 0)}/s
-      </td>
-      <td class="number" data-label="connections">
-        {count(node.connections ?? 0)}
-      </td>
-      <td class="number" data-label="partitions, led">
-        {count(node.partitions ?? 0)}, leads {count(node.ledPartitions ?? 0)}
-      </td>
-      <td>
-        {disks.map(disk => (
-          <div key={disk.path} class={disk.isOnline ? '' : 'bad'}>
-            {disk.isOnline ? '' : '▲ out of use: '}
-            {diskText(disk)} <span class="muted">{disk.path}</span>
-          </div>
-        ))}
-      </td>
-    </tr>
+    <span class="nowrap">
+      <span class="meter">
+        <span style={{ width: `${percent}%` }} />
+      </span>
+      {percent}%{' '}
+    </span>
+  )
+}
+
+function State({ node }: { readonly node: ClusterNode }) {
+  useStore(isUtc)
+  const { silent, isActive, lastSeenMs } = node
+  if (silent === null) return <Badge tone="good">Online</Badge>
+  return (
+    <>
+      <Badge tone="bad">{isActive ? 'Not responding' : 'Offline'}</Badge>
+      {lastSeenMs !== null && (
+        <small>
+          Last seen {exactTime(lastSeenMs, { withMs: false })} ({ago(lastSeenMs)})
+        </small>
+      )}
+    </>
+  )
+}
+
+function roleOf({ isLeader, isController }: ClusterNode): string {
+  if (isLeader) return 'Active controller'
+  return isController ? 'Standby controller' : 'Broker only'
+}
+
+export function BrokerTable(props: {
+  readonly nodes: readonly ClusterNode[]
+  readonly isShort?: boolean
+}) {
+  const { nodes, isShort = false } = props
+  const known = (value: number | undefined) => (value === undefined ? '–' : count(value))
+  const rateOf = ({ isMeasured }: ClusterNode, bytes: number | undefined) => {
+    if (bytes === undefined) return '–'
+    return isMeasured ? bytesPerSecond(bytes) : 'measuring…'
+  }
+  return (
+    <Table
+      columns={[
+        text('Broker'),
+        text('State'),
+        text('Role'),
+        number('Replicas', 'partitions it stores'),
+        number('Leaders', 'partitions it leads'),
+        number('Bytes in', 'produced'),
+        number('Bytes out', 'consumed'),
+        ...(isShort ? [text('Disk usage')] : [number('Connections'), text('Version')]),
+      ]}
+      rows={nodes}
+      keyOf={({ nodeId }) => nodeId}
+      cells={node => [
+        <>
+          <b>{node.nodeId}</b> <span class="muted">{node.address}</span>
+          {node.rack ? <small>Rack {node.rack}</small> : null}
+        </>,
+        <State node={node} />,
+        roleOf(node),
+        known(node.partitions),
+        known(node.ledPartitions),
+        rateOf(node, node.bytesInPerSecond),
+        rateOf(node, node.bytesOutPerSecond),
+        ...(isShort
+          ? [node.disks?.map(disk => <DiskUsage key={disk.path} disk={disk} />) ?? '–']
+          : [known(node.connections), node.version ?? '–']),
+      ]}
+    />
   )
 }

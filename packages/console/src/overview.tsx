@@ -1,119 +1,215 @@
-// The start page: is anything wrong, and why. Sentences, worst first; then a few numbers.
+// The start page: problems first, then the cluster's throughput, busiest topics, lagging groups and brokers.
 
-import type { Disk, Overview } from '@weir/console-api/types'
-import { useEffect, useState } from 'preact/hooks'
-import { Chart } from './chart.tsx'
-import { ago, exactTime, plural, size } from './format.ts'
-import { useLive } from './live.ts'
-import { Link } from './router.tsx'
+import type { Finding, Overview, Throughput } from '@weir/console-api/types'
+import { useState } from 'preact/hooks'
+import { Chart, RANGES } from './chart.tsx'
+import { ago, bytesPerSecond, count, exactTime, plural } from './format.ts'
+import { GroupLink, Lag, TimeLag } from './groups.tsx'
+import { Badge, Card, number, PageHead, Stat, Switch, Table, text } from './layout.tsx'
+import { useLive, usePolled } from './live.ts'
+import { BrokerTable } from './nodes.tsx'
+import { Link, path } from './router.tsx'
 import { isUtc, useStore } from './store.ts'
 import { Text } from './text.tsx'
+import { FirstSteps } from './topics.tsx'
 import { Freshness } from './ui.tsx'
 
-interface Traffic {
-  readonly timeMs: readonly number[]
-  readonly in: readonly number[]
-  readonly out: readonly number[]
-}
-
-const NO_TRAFFIC: Traffic = { timeMs: [], in: [], out: [] }
-const MAX_POINTS = 120
-
-/** Since this page was opened: longer times are what /metrics is for. */
-function useTraffic(data: Overview | null): Traffic {
-  const [traffic, setTraffic] = useState(NO_TRAFFIC)
-  useEffect(() => {
-    if (data === null || !data.isMeasured) return
-    const add = (values: readonly number[], value: number) => [...values, value].slice(-MAX_POINTS)
-    setTraffic(old => ({
-      timeMs: add(old.timeMs, Date.now()),
-      in: add(old.in, data.bytesInPerSecond),
-      out: add(old.out, data.bytesOutPerSecond),
-    }))
-  }, [data])
-  return traffic
-}
-
-export function diskText({ freeBytes, totalBytes, growthBytesPerDay }: Disk): string {
-  if (totalBytes === 0) return 'size unknown'
-  const percent = Math.round((1 - freeBytes / totalBytes) * 100)
-  const days = growthBytesPerDay <= 0 ? Number.POSITIVE_INFINITY : freeBytes / growthBytesPerDay
-  const full = days > 365 ? '' : `, full in ${plural(Math.max(1, Math.round(days)), 'day')}`
-  return `${percent} % full, ${size(freeBytes)} free${full}`
-}
+const THROUGHPUT_MS = 5_000
+/** The broker counts the bytes of 500 topics apart, and those of all others under this name. */
+const OTHER_TOPICS = '(others)'
 
 export function OverviewPage() {
   const live = useLive<Overview>('overview')
-  const traffic = useTraffic(live.data)
-  useStore(isUtc)
   const { data } = live
-  const needs = data?.findings.length ?? 0
   return (
     <main>
+      <PageHead
+        title="Overview"
+        badge={data !== null && live.error === null && <Health overview={data} />}
+      />
       <Freshness live={live} />
       {data !== null && (
         <>
-          <div class="bar">
-            <h1>
-              {needs === 0 ? (
-                <span class="good">● Nothing needs you</span>
-              ) : (
-                `${needs} ${needs === 1 ? 'thing needs' : 'things need'} you`
-              )}
-            </h1>
-            <span class="muted facts">
-              {plural(data.nodes, 'node')} ·{' '}
-              <Link to="/topics">{plural(data.topics, 'topic')}</Link> ·{' '}
-              <Link to="/groups">{plural(data.groups, 'group')}</Link> ·{' '}
-              {plural(data.connections, 'connection')}
-            </span>
-          </div>
-          <ul class="findings">
-            {data.findings.map(({ level, text, sinceMs, fix, to }, index) => (
-              // Not by the text, which counts: the focus would be lost with each number.
-              <li key={index} class={`note ${level}`}>
-                <Link isRow to={to}>
-                  <b>
-                    ▲ <Text>{text}</Text>
-                  </b>
-                </Link>
-                <span>
-                  {sinceMs === null
-                    ? ''
-                    : `Since ${exactTime(sinceMs, { withMs: false })}, ${ago(sinceMs)}. `}
-                  {fix}
-                </span>
-              </li>
-            ))}
-          </ul>
+          {data.findings.length > 0 && <Findings findings={data.findings} />}
+          <Figures overview={data} />
+          {data.topics === 0 && <FirstSteps />}
+          <ThroughputCard />
           <div class="pairs">
-            <Chart
-              emptyText="measuring…"
-              title="In"
-              timeMs={traffic.timeMs}
-              values={traffic.in}
-              format={value => `${size(value)}/s`}
-            />
-            <Chart
-              emptyText="measuring…"
-              title="Out"
-              timeMs={traffic.timeMs}
-              values={traffic.out}
-              format={value => `${size(value)}/s`}
-            />
+            <BusiestTopics topics={data.busiestTopics} />
+            <LaggingGroups groups={data.laggingGroups} />
           </div>
-          {data.disks.map(disk => (
-            <p key={`${disk.nodeId}${disk.path}`} class="muted">
-              Disk of node {disk.nodeId}: {diskText(disk)}
-            </p>
-          ))}
-          {needs === 0 && data.topics === 0 && (
-            <p>
-              There is no topic yet. <Link to="/topics">Make the first one</Link>
-            </p>
+          {data.brokers.length > 0 && (
+            <Card
+              title="Brokers"
+              action={
+                <Link class="right" to="/nodes">
+                  Details
+                </Link>
+              }
+            >
+              <BrokerTable nodes={data.brokers} isShort />
+            </Card>
           )}
         </>
       )}
     </main>
+  )
+}
+
+function Health({ overview }: { readonly overview: Overview }) {
+  const { findings, silent, underReplicatedPartitions } = overview
+  if (findings.length > 0) {
+    return <Badge tone={findings[0]?.level ?? 'warn'}>{plural(findings.length, 'problem')}</Badge>
+  }
+  if (silent.length + underReplicatedPartitions > 0) return <Badge tone="warn">Degraded</Badge>
+  return <Badge tone="good">Healthy</Badge>
+}
+
+function Findings({ findings }: { readonly findings: readonly Finding[] }) {
+  useStore(isUtc)
+  return (
+    <ul class="findings">
+      {findings.map(({ level, text: problem, sinceMs, fix, to }, index) => (
+        // The text has changing numbers in it. As a key, it would make the link lose the focus.
+        <li key={index} class={`note ${level}`}>
+          <Link isRow to={to}>
+            <Text>{problem}</Text>
+          </Link>
+          <span>
+            {sinceMs !== null &&
+              `Since ${exactTime(sinceMs, { withMs: false })} (${ago(sinceMs)}). `}
+            {fix}
+          </span>
+        </li>
+      ))}
+    </ul>
+  )
+}
+
+function Figures({ overview }: { readonly overview: Overview }) {
+  const { nodes, silent, topics, partitions, groups, connections } = overview
+  const { underReplicatedPartitions: under, offlinePartitions: offline } = overview
+  const atLeast = silent.length > 0 ? '≥ ' : ''
+  return (
+    <dl class="stats">
+      <Stat label="Brokers" hint="online">
+        <Link to="/nodes">
+          <span class={silent.length > 0 ? 'bad' : ''}>
+            {nodes - silent.length} of {nodes}
+          </span>
+        </Link>
+      </Stat>
+      <Stat label="Topics" hint={`with ${plural(partitions, 'partition')}`}>
+        <Link to="/topics">{count(topics)}</Link>
+      </Stat>
+      <Stat label="Under-replicated" hint="partitions lack a replica">
+        <span class={under > 0 ? 'warn' : ''}>{count(under)}</span>
+      </Stat>
+      <Stat label="Offline" hint="partitions lack a leader">
+        <span class={offline > 0 ? 'bad' : ''}>{count(offline)}</span>
+      </Stat>
+      <Stat label="Groups" hint="including share groups">
+        <Link to="/groups">{count(groups)}</Link>
+      </Stat>
+      <Stat label="Connections" hint="of clients and brokers">
+        <Link to="/clients">
+          {atLeast}
+          {count(connections)}
+        </Link>
+      </Stat>
+    </dl>
+  )
+}
+
+function ThroughputCard() {
+  const [rangeMs, setRange] = useState<number>(RANGES[0][1])
+  const { data } = usePolled<Throughput>(`throughput?rangeMs=${rangeMs}`, THROUGHPUT_MS)
+  const missing = data?.silent.map(({ nodeId }) => nodeId) ?? []
+  const chart = {
+    timeMs: data?.timeMs ?? [],
+    format: bytesPerSecond,
+    emptyText: data === null ? 'Loading…' : 'The brokers are collecting the first samples.',
+  }
+  return (
+    <Card
+      title="Throughput"
+      hint={missing.length > 0 ? `without broker ${missing.join(', ')}` : undefined}
+      action={<Switch label="Time range" choices={RANGES} value={rangeMs} onChange={setRange} />}
+    >
+      <div class="pairs">
+        <Chart {...chart} title="Bytes in (produced)" values={data?.bytesInPerSecond ?? []} />
+        <Chart
+          {...chart}
+          title="Bytes out (consumed)"
+          values={data?.bytesOutPerSecond ?? []}
+          isSecond
+        />
+      </div>
+    </Card>
+  )
+}
+
+function BusiestTopics({ topics }: { readonly topics: Overview['busiestTopics'] }) {
+  return (
+    <Card
+      title="Busiest topics"
+      hint="last minute"
+      action={
+        <Link class="right" to="/topics">
+          All topics
+        </Link>
+      }
+    >
+      {topics === null || topics.length === 0 ? (
+        <p>{topics === null ? 'Measuring…' : 'No topic had traffic in the last minute.'}</p>
+      ) : (
+        <Table
+          columns={[text('Topic'), number('Bytes in'), number('Bytes out')]}
+          rows={topics}
+          keyOf={({ name }) => name}
+          cells={({ name, bytesInPerSecond, bytesOutPerSecond }) => [
+            name === OTHER_TOPICS ? (
+              'Other topics, together'
+            ) : (
+              <Link isRow to={path('topics', name)}>
+                {name}
+              </Link>
+            ),
+            bytesPerSecond(bytesInPerSecond),
+            bytesPerSecond(bytesOutPerSecond),
+          ]}
+        />
+      )}
+    </Card>
+  )
+}
+
+function LaggingGroups({ groups }: { readonly groups: Overview['laggingGroups'] }) {
+  return (
+    <Card
+      title="Consumer lag"
+      hint="highest first"
+      action={
+        <Link class="right" to="/groups">
+          All groups
+        </Link>
+      }
+    >
+      {groups.length === 0 ? (
+        <p>There are no consumer groups yet.</p>
+      ) : (
+        <Table
+          columns={[text('Group'), number('Members'), number('Lag'), number('Time lag')]}
+          rows={groups}
+          keyOf={({ name }) => name}
+          cells={group => [
+            <GroupLink name={group.name} />,
+            group.members,
+            <Lag group={group} />,
+            <TimeLag group={group} />,
+          ]}
+        />
+      )}
+    </Card>
   )
 }

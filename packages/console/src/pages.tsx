@@ -7,6 +7,7 @@ import { Clients } from './clients.tsx'
 import { DeadLetters, DeadLetterTopic } from './dead-letters.tsx'
 import { GroupPage } from './group.tsx'
 import { Groups } from './groups.tsx'
+import type { IconName } from './icons.tsx'
 import { Nodes } from './nodes.tsx'
 import { OverviewPage } from './overview.tsx'
 import { QueuePage } from './queue.tsx'
@@ -21,7 +22,7 @@ interface Page {
   readonly name: string
   /** In the menu. */
   readonly title: string
-  readonly feature: string
+  readonly feature: IconName
   /** Null: there is no such page. */
   render(parts: readonly string[]): JSX.Element | null
 }
@@ -41,7 +42,7 @@ export const PAGES: readonly Page[] = [
   },
   {
     name: 'groups',
-    title: 'Groups',
+    title: 'Consumer groups',
     feature: 'groups',
     render: ([group]) =>
       group === undefined ? <Groups /> : <GroupPage key={group} name={group} />,
@@ -61,9 +62,9 @@ export const PAGES: readonly Page[] = [
       topic === undefined ? <DeadLetters /> : <DeadLetterTopic topic={topic} />,
   },
   { name: 'schemas', title: 'Schemas', feature: 'schemas', render: () => <Schemas /> },
+  { name: 'nodes', title: 'Brokers', feature: 'nodes', render: () => <Nodes /> },
   { name: 'clients', title: 'Clients', feature: 'clients', render: () => <Clients /> },
   { name: 'access', title: 'Access', feature: 'access', render: () => <AccessPage /> },
-  { name: 'nodes', title: 'Nodes', feature: 'nodes', render: () => <Nodes /> },
   { name: 'search', title: '', feature: 'search', render: () => <SearchPage /> },
   { name: 'changes', title: 'Changes', feature: 'changes', render: () => <Changes /> },
 ]

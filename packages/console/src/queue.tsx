@@ -4,15 +4,17 @@ import type { Queue } from '@weir/console-api/types'
 import { useState } from 'preact/hooks'
 import { call } from './api.ts'
 import { count } from './format.ts'
+import { Badge, Card, Missing, PageHead, Table, text } from './layout.tsx'
 import { useLive } from './live.ts'
-import { CountHeads, Counts, QueueState } from './queues.tsx'
-import { RecordList } from './records.tsx'
+import { COUNT_COLUMNS, QUEUE_COLUMNS, queueCells } from './queues.tsx'
+import { RecordList } from './record-list.tsx'
 import { Link, path } from './router.tsx'
 import { tell } from './store.ts'
 import { Text } from './text.tsx'
 import { Button, Failure, Freshness } from './ui.tsx'
 
 const ALL = '*'
+const QUEUES = ['Queues', '/queues'] as const
 
 export function QueuePage({ name }: { readonly name: string }) {
   const address = `queues/${encodeURIComponent(name)}`
@@ -24,77 +26,58 @@ export function QueuePage({ name }: { readonly name: string }) {
   const pause = async (tenant: string, isOn: boolean) => {
     try {
       await call('PATCH', address, { [isOn ? 'pause' : 'resume']: tenant })
-      tell(`${tenant === ALL ? name : tenant} ${isOn ? 'is paused' : 'goes on'}`)
+      tell(`${tenant === ALL ? name : tenant} ${isOn ? 'was paused' : 'was resumed'}.`)
       setError(null)
       live.reload()
     } catch (failure) {
       setError(failure as Error)
     }
   }
+  if (live.error?.status === 404)
+    return <Missing what="Queue" name={name} error={live.error} list={QUEUES} />
   return (
     <main>
-      <div class="bar">
-        <h1>
-          <Link to="/queues" class="muted">
-            Queues
+      <PageHead title={name} crumbs={[QUEUES]}>
+        {queue !== null && queue.deadLetterTopic !== null && (
+          <Link class="button" to={path('dead-letters', queue.deadLetterTopic)}>
+            Dead letters
           </Link>
-          <span class="muted"> › </span>
-          <Text>{name}</Text>
-        </h1>
-        <span class="right bar">
-          {queue !== null && queue.deadLetterTopic !== null && (
-            <Link class="button" to={path('dead-letters', queue.deadLetterTopic)}>
-              Dead letters
-            </Link>
-          )}
-          <Button lack={queue?.lacks.pause} onClick={() => void pause(ALL, !isPaused)}>
-            {isPaused ? 'Resume' : 'Pause'}
-          </Button>
-        </span>
-      </div>
+        )}
+        <Button
+          lack={queue?.lacks.pause}
+          disabled={queue === null}
+          onClick={() => void pause(ALL, !isPaused)}
+        >
+          {isPaused ? 'Resume' : 'Pause'}
+        </Button>
+      </PageHead>
       <Freshness live={live} />
       <Failure error={error} />
       {isPaused && (
-        <p class="note warn">Paused: members get no records, and what they hold they may finish.</p>
+        <p class="note warn">
+          The queue is paused. Consumers receive no new records, and can finish those that they have
+          acquired.
+        </p>
       )}
       {queue !== null && (
         <>
-          <div class="scroll">
-            <table class="rows fold">
-              <thead>
-                <tr>
-                  <th>Topic</th>
-                  <CountHeads />
-                  <th>State</th>
-                </tr>
-              </thead>
-              <tbody>
-                {queue.topics.map(topic => (
-                  <tr key={topic.topic}>
-                    <td>
-                      <Link isRow to={path('topics', topic.topic)}>
-                        {topic.topic}
-                      </Link>
-                    </td>
-                    <Counts queue={topic} deadLetterTopic={queue.deadLetterTopic} />
-                    <td>
-                      <QueueState queue={topic} paused={paused} />
-                    </td>
-                  </tr>
-                ))}
-              </tbody>
-            </table>
-          </div>
+          <Table
+            columns={[text('Topic'), ...QUEUE_COLUMNS]}
+            rows={queue.topics}
+            keyOf={({ topic }) => topic}
+            cells={row => [
+              <Link isRow to={path('topics', row.topic)}>
+                {row.topic}
+              </Link>,
+              ...queueCells(row, queue),
+            ]}
+          />
           <Tenants queue={queue} onPause={pause} />
           {queue.topics.map(({ topic, next, lack }) => (
-            <section key={topic}>
-              <h2>Next {queue.topics.length > 1 ? `of ${topic}` : 'records'}</h2>
-              {next.length === 0 ? (
-                <p class="muted">None that a member could get now.</p>
-              ) : (
-                <RecordList topic={topic} records={next} lack={lack} />
-              )}
-            </section>
+            <Card key={topic} title="Next records" hint={`of ${topic}`}>
+              {next.length === 0 && <p>No record is available for delivery.</p>}
+              <RecordList topic={topic} records={next} lack={lack} />
+            </Card>
           ))}
         </>
       )}
@@ -117,52 +100,36 @@ function Tenants(props: {
     ...others.map(tenant => ({ tenant, waiting: null, held: null, retrying: null })),
   ]
   if (rows.length === 0) return null
-  const number = (value: number | null) => (value === null ? '–' : count(value))
   return (
-    <>
-      <h2>Deepest tenants, by {fairBy.replace(/^header:/, 'header ')}</h2>
-      <table class="rows fold">
-        <thead>
-          <tr>
-            <th>Tenant</th>
-            <th class="number">Waiting</th>
-            <th class="number">Held</th>
-            <th class="number">In back-off</th>
-            <th>Pause</th>
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map(({ tenant, waiting, held, retrying }) => {
-            const isPaused = paused.includes(tenant)
-            return (
-              <tr key={tenant}>
-                <td>{tenant === '' ? <i class="none">without one</i> : <Text>{tenant}</Text>}</td>
-                <td class="number" data-label="waiting">
-                  {number(waiting)}
-                </td>
-                <td class="number" data-label="held">
-                  {number(held)}
-                </td>
-                <td class="number" data-label="in back-off">
-                  {number(retrying)}
-                </td>
-                <td>
-                  {/^[^,*\s][^,]*$/.test(tenant) && (
-                    <Button
-                      class="quiet"
-                      lack={lacks.pause}
-                      aria-label={`${isPaused ? 'Resume' : 'Pause'} ${tenant}`}
-                      onClick={() => void onPause(tenant, !isPaused)}
-                    >
-                      {isPaused ? '▲ Resume' : 'Pause'}
-                    </Button>
-                  )}
-                </td>
-              </tr>
-            )
-          })}
-        </tbody>
-      </table>
-    </>
+    <Card
+      title="Tenants with the most records"
+      hint={`by ${fairBy.replace(/^header:/, 'header ')}`}
+    >
+      <Table
+        columns={[text('Tenant'), ...COUNT_COLUMNS, text('Action')]}
+        rows={rows}
+        keyOf={({ tenant }) => tenant}
+        cells={({ tenant, waiting, held, retrying }) => {
+          const isPaused = paused.includes(tenant)
+          const action = isPaused ? 'Resume' : 'Pause'
+          return [
+            <>
+              {tenant === '' ? <i class="none">no tenant</i> : <Text>{tenant}</Text>}{' '}
+              {isPaused && <Badge tone="warn">Paused</Badge>}
+            </>,
+            ...[waiting, held, retrying].map(value => (value === null ? '–' : count(value))),
+            /^[^,*\s][^,]*$/.test(tenant) && (
+              <Button
+                lack={lacks.pause}
+                aria-label={`${action} ${tenant}`}
+                onClick={() => void onPause(tenant, !isPaused)}
+              >
+                {action}
+              </Button>
+            ),
+          ]
+        }}
+      />
+    </Card>
   )
 }

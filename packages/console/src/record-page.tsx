@@ -1,11 +1,11 @@
 // One record at an address of its own.
 
 import type { ShownRecord, Topic } from '@weir/console-api/types'
-import { count } from './format.ts'
-import { LifeView } from './life.tsx'
+import { PageHead } from './layout.tsx'
 import { usePolled } from './live.ts'
 import { RecordView } from './record-view.tsx'
 import { Link, path } from './router.tsx'
+import { Timeline } from './timeline.tsx'
 import { Freshness, Time } from './ui.tsx'
 
 /** Records do not change. */
@@ -23,28 +23,23 @@ export function RecordPage(props: {
   const at = Number(offset)
   return (
     <main>
-      <div class="bar">
-        <h1>
-          <Link to="/topics" class="muted">
-            Topics
+      <PageHead
+        title={`Partition ${partition}, offset ${offset}`}
+        crumbs={[
+          ['Topics', '/topics'],
+          [topic, path('topics', topic)],
+        ]}
+        about={live.data === null ? undefined : <Time ms={live.data.timeMs} />}
+      >
+        {at > 0 && (
+          <Link class="button" to={path('topics', topic, partition, at - 1)}>
+            ← Previous
           </Link>
-          <span class="muted"> › </span>
-          <Link to={path('topics', topic)}>{topic}</Link>
-          <span class="muted"> › </span>
-          {partition}/{count(offset)}
-        </h1>
-        {live.data !== null && <Time ms={live.data.timeMs} />}
-        <span class="right bar">
-          {at > 0 && (
-            <Link class="button" to={path('topics', topic, partition, at - 1)}>
-              ← before
-            </Link>
-          )}
-          <Link class="button" to={path('topics', topic, partition, at + 1)}>
-            after →
-          </Link>
-        </span>
-      </div>
+        )}
+        <Link class="button" to={path('topics', topic, partition, at + 1)}>
+          Next →
+        </Link>
+      </PageHead>
       <Freshness live={live} />
       {live.data !== null && (
         <RecordView
@@ -55,8 +50,8 @@ export function RecordPage(props: {
         />
       )}
       {live.data !== null && (
-        <LifeView
-          key={`life ${partition}/${offset}`}
+        <Timeline
+          key={`timeline ${partition}/${offset}`}
           topic={topic}
           partition={partition}
           offset={offset}

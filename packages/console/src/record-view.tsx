@@ -1,18 +1,23 @@
 // One record, opened: its value as JSON, text or bytes, its headers, and what can be done with it.
 
-import type { ShownBytes, ShownRecord } from '@weir/console-api/types'
+import type { SearchTerms, ShownBytes, ShownRecord } from '@weir/console-api/types'
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { call } from './api.ts'
 import { count, size } from './format.ts'
 import { Json, tokensOf } from './json-view.tsx'
+import { Switch } from './layout.tsx'
 import { Link, path } from './router.tsx'
 import { schemaPath, TYPES } from './schemas.tsx'
 import { isCut, SendForm } from './send-form.tsx'
-import { bytesOf, hex, Inline, visible } from './text.tsx'
+import { bytesOf, hex, Inline, marked, visible } from './text.tsx'
 import { Button, copy, Failure } from './ui.tsx'
 
-const VIEWS = ['pretty', 'raw', 'hex'] as const
-type View = (typeof VIEWS)[number]
+const VIEWS = [
+  ['Formatted', 'pretty'],
+  ['Raw', 'raw'],
+  ['Hex', 'hex'],
+] as const
+type View = (typeof VIEWS)[number][1]
 const HEX_LINE = 16
 const HEX_BYTES = 4_096
 const MAGIC: readonly (readonly [string, string])[] = [
@@ -21,15 +26,16 @@ const MAGIC: readonly (readonly [string, string])[] = [
   ['1f 8b', 'gzip'],
   ['25 50 44 46', 'PDF'],
   ['50 4b 03 04', 'ZIP'],
-  ['00 00 00', 'perhaps written with a schema registry'],
+  ['00 00 00', 'binary, possibly with a schema ID'],
 ]
 
 export function RecordView(props: {
   readonly topic: string
   readonly record: ShownRecord
+  readonly terms?: SearchTerms
   readonly lack: string | null
 }) {
-  const { topic, lack } = props
+  const { topic, terms, lack } = props
   const [record, setRecord] = useState(props.record)
   const [error, setError] = useState<Error | null>(null)
   const [isSending, setSending] = useState(false)
@@ -51,40 +57,53 @@ export function RecordView(props: {
   }, [])
   return (
     <div class="record">
+      <div class="parts">
+        <div>
+          <Value value={value} terms={terms?.value} onAll={() => load('?all=1')} />
+        </div>
+        <div>
+          <div class="bar caption">
+            <h2>Key</h2>
+          </div>
+          <pre>
+            <Inline bytes={record.key} terms={terms?.key} />
+          </pre>
+          <div class="bar caption">
+            <h2>Headers</h2>
+            {record.headers.length === 0 && <span class="muted">none</span>}
+          </div>
+          <dl class="headers mono">
+            {record.headers.map(([name, each], index) => (
+              <div key={index}>
+                <dt class="muted">{visible(name)}</dt>
+                <dd>
+                  <Inline bytes={each} terms={terms?.header} />{' '}
+                  {name === 'traceparent' && <Trace value={each?.text ?? ''} />}
+                </dd>
+              </div>
+            ))}
+          </dl>
+          {record.hasMoreHeaders && (
+            <p class="muted">The record has more headers than are shown.</p>
+          )}
+        </div>
+      </div>
+      <Failure error={error} />
       <div class="bar">
         <Button lack={lack} onClick={() => setSending(true)}>
-          Send again
+          Produce again…
         </Button>
         <Button onClick={() => void copyValue()}>Copy value</Button>
-        <Button onClick={() => copy(location.origin + address, 'Address')}>Copy link</Button>
+        <Button onClick={() => copy(location.origin + address, 'Link')}>Copy link</Button>
         <a class="button" href={`/api${address}/value`} download>
-          Download
+          Download value
         </a>
         {location.pathname !== address && (
           <Link class="right" to={address}>
-            {topic}/{partition} @ {count(offset)}: its life
+            Open record and timeline
           </Link>
         )}
       </div>
-      <Failure error={error} />
-      {record.key !== null && (
-        <div class="pair">
-          <span class="muted">key</span>
-          <code>
-            <Inline bytes={record.key} />
-          </code>
-        </div>
-      )}
-      {record.headers.map(([name, each], index) => (
-        <div class="pair" key={index}>
-          <span class="muted">{visible(name)}</span>
-          <code>
-            <Inline bytes={each} /> {name === 'traceparent' && <Trace value={each?.text ?? ''} />}
-          </code>
-        </div>
-      ))}
-      {record.hasMoreHeaders && <p class="muted">The record has more headers than are shown.</p>}
-      <Value value={value} onAll={() => load('?all=1')} />
       {isSending && <SendForm topic={topic} record={record} onClose={() => setSending(false)} />}
     </div>
   )
@@ -93,13 +112,19 @@ export function RecordView(props: {
 /** Leads to the records of the same trace. */
 function Trace({ value }: { readonly value: string }) {
   const id = /^\w{2}-(\w{32})-/.exec(value)?.[1]
-  return id === undefined ? null : <Link to={`/search?q=${id}`}>→ its records</Link>
+  return id === undefined ? null : (
+    <Link class="nowrap" to={`/search?q=${id}`}>
+      Find this trace
+    </Link>
+  )
 }
 
 function Value({
   value,
+  terms,
   onAll,
 }: {
+  readonly terms?: readonly string[]
   readonly value: ShownBytes | null
   readonly onAll: () => void
 }) {
@@ -111,18 +136,24 @@ function Value({
   const [asked, setAsked] = useState<View | null>(null)
   if (value === null || value.bytes === 0) {
     return (
-      <p class="muted">
-        {value === null
-          ? 'No value: on a compacted topic this deletes the key.'
-          : 'The value is empty.'}
-      </p>
+      <>
+        <div class="bar caption">
+          <h2>Value</h2>
+        </div>
+        <p class="muted">
+          {value === null
+            ? 'This record is a tombstone: its value is null. On a compacted topic it deletes its key.'
+            : 'The value is empty.'}
+        </p>
+      </>
     )
   }
   const natural: View = tokens !== null ? 'pretty' : text === undefined ? 'hex' : 'raw'
   const view = asked ?? natural
   return (
     <>
-      <div class="bar views">
+      <div class="bar caption">
+        <h2>Value</h2>
         <span class="muted">
           {value.decoded !== undefined ? (
             <SchemaLink decoded={value.decoded} />
@@ -135,31 +166,26 @@ function Value({
           )}
           , {size(value.bytes)}
         </span>
-        {VIEWS.filter(each => each !== 'pretty' || tokens !== null).map(each => (
-          <button
-            type="button"
-            key={each}
-            class="quiet"
-            aria-pressed={view === each}
-            onClick={() => setAsked(each)}
-          >
-            {each}
-          </button>
-        ))}
+        <Switch
+          label="View of the value"
+          choices={VIEWS.filter(([, each]) => each !== 'pretty' || tokens !== null)}
+          value={view}
+          onChange={setAsked}
+        />
       </div>
       {value.decoded?.problem != null && (
-        <p class="note warn">The data does not fit its schema: {value.decoded.problem}</p>
+        <p class="note warn">The data does not match its schema: {value.decoded.problem}</p>
       )}
       {view === 'pretty' && tokens !== null ? (
-        <Json tokens={tokens} />
+        <Json tokens={tokens} terms={terms} />
       ) : view === 'hex' || text === undefined ? (
         <Hex bytes={bytesOf(value)} />
       ) : (
-        <pre dir="auto">{visible(text)}</pre>
+        <pre dir="auto">{marked(text, terms)}</pre>
       )}
       {value.isCut && (
         <p class="muted">
-          This is the beginning of {size(value.bytes)}.{' '}
+          Only the beginning of {size(value.bytes)} is shown.{' '}
           <button type="button" class="link" onClick={onAll}>
             Show all
           </button>

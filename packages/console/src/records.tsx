@@ -1,240 +1,306 @@
-// The records of a topic: the newest ones at once, and one box that finds others.
+// The record browser of a topic. It starts at the newest record, the oldest, an offset or a date, and filters.
 
-import type { ShownRecord, Topic } from '@weir/console-api/types'
-import { useEffect, useState } from 'preact/hooks'
-import { ago, count, exactTime, plural, size } from './format.ts'
-import { RecordView } from './record-view.tsx'
+import type { Topic } from '@weir/console-api/types'
+import { useEffect, useMemo, useState } from 'preact/hooks'
+import { count, exactTime, isoText, parseTime, plural, sentence, size } from './format.ts'
+import { Empty, Field } from './layout.tsx'
+import { RecordList } from './record-list.tsx'
 import { setQuery, usePlace } from './router.tsx'
 import { isUtc, useStore } from './store.ts'
-import { Inline } from './text.tsx'
 import { Failure } from './ui.tsx'
 import { type Search, useSearch } from './use-search.ts'
 
 const MAX_EXPORTED = 1_000_000
 const MINUTE = 60_000
+const STARTS = [
+  ['Newest', ''],
+  ['Oldest', 'oldest'],
+  ['Offset', 'offset'],
+  ['Date and time', 'time'],
+] as const
 const SPANS: readonly (readonly [title: string, value: string, ms: number])[] = [
-  ['any time', '', 0],
-  ['last 5 min', '5m', 5 * MINUTE],
-  ['last hour', '1h', 60 * MINUTE],
-  ['last 24 h', '24h', 1_440 * MINUTE],
-  ['last 7 days', '7d', 10_080 * MINUTE],
+  ['Any time', '', 0],
+  ['Last 5 minutes', '5m', 5 * MINUTE],
+  ['Last hour', '1h', 60 * MINUTE],
+  ['Last 24 hours', '24h', 1_440 * MINUTE],
+  ['Last 7 days', '7d', 10_080 * MINUTE],
 ]
+const PARAMETERS = ['where', 'start', 'offset', 'time', 'from', 'partition'] as const
+type View = Readonly<Record<(typeof PARAMETERS)[number], string>>
 
-const idOf = (record: ShownRecord) => `${record.partition}/${record.offset}`
+/** The query of the API for what the page's address says. */
+function apiQueryOf({ where, start, offset, time, from, partition }: View): string {
+  const query = new URLSearchParams({ limit: '100', where, partition })
+  const spanMs = SPANS.find(([, value]) => value === from)?.[2] ?? 0
+  if (start !== '') query.set('order', 'oldest')
+  if (start === '' && spanMs > 0) query.set('from', String(Date.now() - spanMs))
+  if (start === 'offset') query.set('offset', offset || '0')
+  if (start === 'time') query.set('from', time)
+  return query.toString()
+}
 
 export function Records({ topic }: { readonly topic: Topic }) {
   const { query } = usePlace()
-  useStore(isUtc)
-  const where = query.get('where') ?? ''
-  const span = query.get('from') ?? ''
-  const partition = query.get('partition') ?? ''
-  const isFollowing = query.get('follow') === '1'
-  const [typed, setTyped] = useState(where)
-  useEffect(() => setTyped(where), [where])
-  const asked = useAsked(where, span, partition)
+  const view = Object.fromEntries(PARAMETERS.map(name => [name, query.get(name) ?? ''])) as View
+  const { where, start } = view
+  const isFollowing = start === '' && query.get('follow') === '1'
+  // A span such as the last hour counts from when it was chosen, not from each rendering.
+  const asked = useMemo(() => apiQueryOf(view), [JSON.stringify(view)])
   const search = useSearch(topic.name, asked, isFollowing)
-  const submit = (event: Event) => {
-    event.preventDefault()
-    setQuery({ where: typed.trim() })
-  }
-  const exported = new URLSearchParams(asked)
-  exported.set('limit', String(MAX_EXPORTED))
   return (
     <>
-      <form class="bar search" onSubmit={submit}>
-        <input
-          type="search"
-          class="mono grow"
-          aria-label="Find records"
-          placeholder={'text, key = order-1, value.status = "failed", header.source = shop'}
-          spellcheck={false}
-          autocomplete="off"
-          value={typed}
-          onInput={event => setTyped(event.currentTarget.value)}
-        />
-        <select
-          aria-label="Time"
-          value={span}
-          onChange={event => setQuery({ from: event.currentTarget.value })}
+      <Controls topic={topic} view={view} />
+      <div class="bar progress">
+        <SearchState search={search} view={view} isFollowing={isFollowing} />
+        <button
+          type="button"
+          class="right"
+          aria-pressed={isFollowing}
+          onClick={() =>
+            setQuery({ follow: isFollowing ? null : '1', start: null, offset: null, time: null })
+          }
         >
-          {SPANS.map(([title, value]) => (
+          Live tail
+        </button>
+        <Export topic={topic} asked={asked} isForward={start !== ''} />
+      </div>
+      <Failure error={search.error} />
+      {search.end?.skipped.map(({ partition, reason }) => (
+        <p key={partition} class="note warn">
+          The records of partition {partition} are missing here. {sentence(reason)}
+        </p>
+      ))}
+      <RecordList
+        topic={topic.name}
+        records={search.records}
+        terms={search.terms}
+        lack={topic.lacks.write}
+      />
+      <Rest search={search} where={where} isForward={start !== ''} topic={topic} />
+    </>
+  )
+}
+
+function Controls({ topic, view }: { readonly topic: Topic; readonly view: View }) {
+  const { where, start, offset, time, from, partition } = view
+  const zone = useStore(isUtc) ? 'UTC' : 'local'
+  const [typed, setTyped] = useState({ where, offset, time: '' })
+  useEffect(() => {
+    setTyped({ where, offset, time: time === '' ? '' : isoText(Number(time)).slice(0, 19) })
+  }, [where, offset, time, zone])
+  const onInput = (name: keyof typeof typed) => (event: Event) =>
+    setTyped({ ...typed, [name]: (event.currentTarget as HTMLInputElement).value })
+  const apply = (changes: Record<string, string | null> = {}) =>
+    setQuery({
+      where: typed.where.trim(),
+      offset: typed.offset,
+      time: String(parseTime(typed.time) ?? ''),
+      ...changes,
+    })
+  const chooseStart = (next: string) => {
+    const hourAgoMs = Math.floor(Date.now() / MINUTE - 60) * MINUTE
+    apply({
+      start: next,
+      offset: next === 'offset' ? '0' : null,
+      time: next === 'time' ? String(hourAgoMs) : null,
+      from: null,
+      follow: null,
+    })
+  }
+  const submit = (event: Event) => {
+    event.preventDefault()
+    apply()
+  }
+  return (
+    <form class="bar browse" onSubmit={submit}>
+      <Field label="Start at">
+        <select value={start} onChange={event => chooseStart(event.currentTarget.value)}>
+          {STARTS.map(([title, value]) => (
             <option key={value} value={value}>
               {title}
             </option>
           ))}
         </select>
+      </Field>
+      {start === '' && (
+        <Field label="Time range">
+          <select value={from} onChange={event => apply({ from: event.currentTarget.value })}>
+            {SPANS.map(([title, value]) => (
+              <option key={value} value={value}>
+                {title}
+              </option>
+            ))}
+          </select>
+        </Field>
+      )}
+      {start === 'offset' && (
+        <Field label="First offset">
+          <input type="number" min="0" value={typed.offset} onInput={onInput('offset')} />
+        </Field>
+      )}
+      {start === 'time' && (
+        <Field label={`From (${zone})`}>
+          <input
+            type="datetime-local"
+            step="1"
+            required
+            value={typed.time}
+            onInput={onInput('time')}
+          />
+        </Field>
+      )}
+      <Field label="Partition">
         <select
-          aria-label="Partition"
           value={partition}
-          onChange={event => setQuery({ partition: event.currentTarget.value })}
+          onChange={event => apply({ partition: event.currentTarget.value })}
         >
-          <option value="">all partitions</option>
+          <option value="">All</option>
           {topic.partitions.map(({ index }) => (
             <option key={index} value={index}>
-              partition {index}
+              {index}
             </option>
           ))}
         </select>
-        <button type="submit">Find</button>
-        <button
-          type="button"
-          aria-pressed={isFollowing}
-          onClick={() => setQuery({ follow: isFollowing ? null : '1' })}
-        >
-          Follow
-        </button>
-        <details class="menu">
-          <summary class="button">Export</summary>
-          <div>
-            {['jsonl', 'csv'].map(format => (
-              <a
-                key={format}
-                download
-                href={`/api/topics/${encodeURIComponent(topic.name)}/records?${exported}&format=${format}`}
-              >
-                {format.toUpperCase()}
-              </a>
-            ))}
-            {topic.records > MAX_EXPORTED && (
-              <span class="muted">the newest {count(MAX_EXPORTED)}</span>
-            )}
-          </div>
-        </details>
-      </form>
-      <SearchState search={search} where={where} />
-      <RecordList topic={topic.name} records={search.records} lack={topic.lacks.write} />
-      <Rest search={search} where={where} topic={topic} />
-    </>
+      </Field>
+      <Field label="Filter records" class="grow">
+        <input
+          type="search"
+          class="mono"
+          placeholder={'text, key = order-1, value.status = "failed"'}
+          spellcheck={false}
+          autocomplete="off"
+          value={typed.where}
+          onInput={onInput('where')}
+        />
+      </Field>
+      <button type="submit">Search</button>
+    </form>
   )
 }
 
-/** One line each, and one of them open. `lack`: why the user may not send one again. */
-export function RecordList(props: {
-  readonly topic: string
-  readonly records: readonly ShownRecord[]
-  readonly lack: string | null
+function Export(props: {
+  readonly topic: Topic
+  readonly asked: string
+  readonly isForward: boolean
 }) {
-  const { topic, records, lack } = props
-  const [open, setOpen] = useState<string | null>(null)
+  const { topic, asked, isForward } = props
+  const query = new URLSearchParams(asked)
+  query.set('limit', String(MAX_EXPORTED))
   return (
-    <ul class="records">
-      {records.map(record => {
-        const id = idOf(record)
-        const isOpen = open === id
-        return (
-          <li key={id} class={isOpen ? 'open' : ''}>
-            <button
-              type="button"
-              class="line"
-              data-row=""
-              aria-expanded={isOpen}
-              onClick={() => setOpen(isOpen ? null : id)}
-            >
-              <span class="muted age">{ago(record.timeMs)}</span>
-              <span class="time">{exactTime(record.timeMs)}</span>
-              <span class="muted place">{id}</span>
-              <span class="key">
-                <Inline bytes={record.key} none="no key" />
-              </span>
-              <span class="value">
-                <Inline bytes={record.value} />
-              </span>
-            </button>
-            {isOpen && <RecordView topic={topic} record={record} lack={lack} />}
-          </li>
-        )
-      })}
-    </ul>
+    <details class="menu">
+      <summary class="button">Export</summary>
+      <div>
+        {[
+          ['jsonl', 'JSON Lines'],
+          ['csv', 'CSV'],
+        ].map(([format, title]) => (
+          <a
+            key={format}
+            download
+            href={`/api/topics/${encodeURIComponent(topic.name)}/records?${query}&format=${format}`}
+          >
+            {title}
+          </a>
+        ))}
+        {topic.records > MAX_EXPORTED && (
+          <p class="muted">
+            An export has the {isForward ? 'first' : 'newest'} {count(MAX_EXPORTED)} records.
+          </p>
+        )}
+      </div>
+    </details>
   )
 }
 
-/** The query of the API. The time counts from when it was asked for, not from each rendering. */
-function useAsked(where: string, span: string, partition: string): string {
-  const asked = () => {
-    const ms = SPANS.find(([, value]) => value === span)?.[2] ?? 0
-    const query = new URLSearchParams({ limit: '100', where, partition })
-    if (ms > 0) query.set('from', String(Date.now() - ms))
-    return query.toString()
-  }
-  const [state, setState] = useState({ key: '', query: '' })
-  const key = JSON.stringify([where, span, partition])
-  if (state.key === key) return state.query
-  const query = asked()
-  setState({ key, query })
-  return query
-}
-
-function SearchState({ search, where }: { readonly search: Search; readonly where: string }) {
+function SearchState(props: {
+  readonly search: Search
+  readonly view: View
+  readonly isFollowing: boolean
+}) {
+  const { search, view, isFollowing } = props
   const { progress, isRunning, records, error, end } = search
-  if (error !== null) return <Failure error={error} />
-  if (where === '') return null
+  if (error !== null) return null
+  const order = isFollowing
+    ? 'New records appear at the top.'
+    : view.start === ''
+      ? 'Newest first.'
+      : 'Oldest first.'
+  if (view.where === '') {
+    return (
+      <span class="muted" role="status">
+        {isRunning ? 'Loading…' : `${plural(records.length, 'record')} shown. ${order}`}
+      </span>
+    )
+  }
   const searched = progress?.searchedBytes ?? 0
-  const all = searched + (progress?.leftBytes ?? 0)
   const back =
     progress !== null && progress.backToMs > 0
       ? `, back to ${exactTime(progress.backToMs, { withMs: false })}`
       : ''
   return (
-    <div class="bar progress">
+    <>
       <span role="status">
-        {isRunning ? 'searching' : 'searched'} {size(searched)}
-        {back}
+        <b>
+          {count(records.length)} found{end?.isComplete === true ? '' : ' so far'}
+        </b>{' '}
+        <span class="muted">
+          in {size(searched)}
+          {back}. {order}
+        </span>
       </span>
-      <progress max={Math.max(1, all)} value={searched} aria-label="Searched" />
-      <b>
-        {count(records.length)} found{end?.isComplete === false && !isRunning ? ' so far' : ''}
-      </b>
-      <button type="button" disabled={!isRunning} onClick={search.stop}>
-        Stop
-      </button>
-    </div>
+      {isRunning && (
+        <>
+          <progress
+            max={Math.max(1, searched + (progress?.leftBytes ?? 0))}
+            value={searched}
+            aria-label="Searched"
+          />
+          <button type="button" onClick={search.stop}>
+            Stop
+          </button>
+        </>
+      )}
+    </>
   )
 }
 
-function Rest(props: { readonly search: Search; readonly where: string; readonly topic: Topic }) {
-  const { search, where, topic } = props
+function Rest(props: {
+  readonly search: Search
+  readonly where: string
+  readonly isForward: boolean
+  readonly topic: Topic
+}) {
+  const { search, where, isForward, topic } = props
   const { end, records, isRunning } = search
-  if (isRunning && records.length === 0)
-    return <p class="muted">{where === '' ? 'Loading…' : ''}</p>
+  if (end === null || isRunning) return null
+  if (!end.isComplete) {
+    const title =
+      where !== '' ? 'Continue the search' : isForward ? 'Load newer records' : 'Load older records'
+    return (
+      <button type="button" onClick={search.more}>
+        {title}
+      </button>
+    )
+  }
+  if (end.skipped.length > 0) return null
+  if (records.length > 0) return <p class="muted">There are no more records.</p>
+  if (topic.records === 0) {
+    return (
+      <Empty title={`${topic.name} has no records`}>
+        <p>Use “Produce record” above, or run this command:</p>
+        <pre>{`echo hi | weir produce ${topic.name}`}</pre>
+      </Empty>
+    )
+  }
   return (
-    <>
-      {end?.skipped.map(({ partition, reason }) => (
-        <p key={partition} class="note warn">
-          Partition {partition} is not searched: {reason}
-        </p>
-      ))}
-      {end !== null && !isRunning && !end.isComplete && (
-        <p>
-          <button type="button" onClick={search.more}>
-            {where === '' ? 'Older records' : 'Search earlier'}
-          </button>
-        </p>
-      )}
-      {end?.isComplete && records.length > 0 && <p class="muted">That is all.</p>}
-      {end?.isComplete && records.length === 0 && (
-        <section class="empty">
-          {topic.records === 0 ? (
-            <>
-              <p>
-                {topic.name} has no records. Send one with the button above, or from a terminal:
-              </p>
-              <pre>{`echo hi | weir produce ${topic.name}`}</pre>
-            </>
-          ) : (
-            <p>
-              Nothing found in {size(end.searchedBytes)} of{' '}
-              {plural(topic.partitions.length, 'partition')}. Words match exactly, with capitals.{' '}
-              <button
-                type="button"
-                class="link"
-                onClick={() => setQuery({ where: null, from: null, partition: null })}
-              >
-                Show the newest records
-              </button>
-            </p>
-          )}
-        </section>
-      )}
-    </>
+    <Empty title="No matching records">
+      {where !== '' && <p>The filter is case-sensitive.</p>}
+      <button
+        type="button"
+        onClick={() => setQuery(Object.fromEntries(PARAMETERS.map(name => [name, null])))}
+      >
+        Show the newest records
+      </button>
+    </Empty>
   )
 }

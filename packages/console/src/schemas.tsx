@@ -3,11 +3,12 @@
 import type { SchemaText, SubjectList, SubjectVersions } from '@weir/console-api/types'
 import { count, plural } from './format.ts'
 import { linesOf } from './json-view.tsx'
+import { Badge, Empty, Missing, number, PageHead, Table } from './layout.tsx'
 import { differenceOf } from './line-difference.ts'
 import { usePolled } from './live.ts'
 import { Link, setQuery, usePlace, useTyped } from './router.tsx'
 import { Text, visible } from './text.tsx'
-import { Freshness } from './ui.tsx'
+import { Filter, Freshness } from './ui.tsx'
 
 export const TYPES: Readonly<Record<string, string>> = {
   AVRO: 'Avro',
@@ -20,10 +21,10 @@ const MAX_ROWS = 300
 
 /** What a new version has to be. */
 const LEVELS: Readonly<Record<string, string>> = {
-  NONE: 'a new version may be anything',
-  BACKWARD: 'who knows the new version can read data of the one before',
-  FORWARD: 'who knows the version before can read data of the new one',
-  FULL: 'the new version and the one before can read data of each other',
+  NONE: 'New versions are not checked',
+  BACKWARD: 'Consumers with a new version can read data written with the previous version',
+  FORWARD: 'Consumers with the previous version can read data written with a new version',
+  FULL: "A new version and the previous version can read each other's data",
 }
 
 export function schemaPath(subject: string, version?: number): string {
@@ -40,14 +41,12 @@ export function Schemas() {
   const words = typed.text
   return (
     <main>
+      <PageHead
+        title="Schemas"
+        about="The subjects of the schema registry. A subject holds the versions of one schema."
+      />
       <div class="bar">
-        <h1>Schemas</h1>
-        <input
-          type="search"
-          aria-label="Part of the subject"
-          placeholder="part of the subject"
-          {...typed.input}
-        />
+        <Filter label="Filter by subject" typed={typed} />
       </div>
       <SubjectTable words={words} />
     </main>
@@ -74,57 +73,50 @@ export function SubjectTable(props: { readonly words?: string; readonly topic?: 
     <>
       <Freshness live={live} />
       {live.data !== null && shown.length === 0 && (
-        <section class="empty">
-          <p>
-            {words !== ''
-              ? `No subject has “${words}” in its name.`
-              : 'No schema is registered here. Serializers do it by themselves, or:'}
-          </p>
-          {words === '' && <pre>weir schemas register {topic ?? 'orders'}-value order.avsc</pre>}
-        </section>
+        <Empty title={words === '' ? 'No schemas yet' : `No subject matches “${words}”`}>
+          {words === '' && (
+            <>
+              <p>
+                Serializers register their schemas automatically. You can also register one from a
+                file:
+              </p>
+              <pre>weir schemas register {topic ?? 'orders'}-value order.avsc</pre>
+            </>
+          )}
+        </Empty>
       )}
       {shown.length > 0 && (
-        <table class="rows fold">
-          <thead>
-            <tr>
-              <th>Subject</th>
-              <th>Type</th>
-              <th class="number">Versions</th>
-              <th class="number">Newest id</th>
-              <th>Compatibility</th>
-            </tr>
-          </thead>
-          <tbody>
-            {shown.slice(0, MAX_ROWS).map(each => (
-              <tr key={each.subject}>
-                <td>
-                  <Link isRow to={schemaPath(each.subject)}>
-                    <Text>{each.subject}</Text>
-                  </Link>
-                </td>
-                <td>{TYPES[each.type] ?? each.type}</td>
-                <td class="number" data-label={each.versions === 1 ? 'version' : 'versions'}>
-                  {count(each.versions)}
-                </td>
-                <td class="number" data-label="newest id">
-                  {each.id}
-                </td>
-                <td class="muted">{levelOf(each.compatibility)}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
+        <Table
+          columns={[
+            { title: 'Subject' },
+            { title: 'Type' },
+            number('Versions'),
+            number('Latest ID'),
+            { title: 'Compatibility' },
+          ]}
+          rows={shown.slice(0, MAX_ROWS)}
+          keyOf={({ subject }) => subject}
+          cells={each => [
+            <Link isRow to={schemaPath(each.subject)}>
+              <Text>{each.subject}</Text>
+            </Link>,
+            TYPES[each.type] ?? each.type,
+            count(each.versions),
+            each.id,
+            <Badge tone="muted">{each.compatibility}</Badge>,
+          ]}
+        />
       )}
       {shown.length > MAX_ROWS && (
         <p class="muted">
-          {plural(shown.length - MAX_ROWS, 'more subject')}: type a part of the name.
+          {plural(shown.length - MAX_ROWS, 'more subject')} can be found with the filter.
         </p>
       )}
     </>
   )
 }
 
-const levelOf = (compatibility: string) => compatibility.toLowerCase().replace('_', ', ')
+const SCHEMAS = ['Schemas', '/schemas'] as const
 
 function SubjectPage({ subject }: { readonly subject: string }) {
   const { query } = usePlace()
@@ -135,57 +127,54 @@ function SubjectPage({ subject }: { readonly subject: string }) {
   )
   const { data } = live
   const isWhole = query.get('whole') === '1'
+  if (live.error?.status === 404)
+    return <Missing what="Schema" name={subject} error={live.error} list={SCHEMAS} />
   return (
     <main>
-      <div class="bar">
-        <h1>
-          <Link to="/schemas" class="muted">
-            Schemas
-          </Link>
-          <span class="muted"> › </span>
-          <Text>{subject}</Text>
-        </h1>
+      <PageHead
+        title={subject}
+        crumbs={[SCHEMAS]}
+        about={
+          data === null
+            ? undefined
+            : `${TYPES[data.shown.type] ?? data.shown.type}, schema ID ${data.shown.id}`
+        }
+      >
         {data !== null && (
-          <>
-            <select
-              aria-label="Version"
-              data-row=""
-              value={data.shown.version}
-              onChange={event => setQuery({ version: event.currentTarget.value })}
-            >
-              {data.versions.toReversed().map(each => (
-                <option key={each.version} value={each.version}>
-                  version {each.version}
-                </option>
-              ))}
-            </select>
-            <span class="muted facts">
-              {TYPES[data.shown.type] ?? data.shown.type} · id {data.shown.id}
-            </span>
-          </>
+          <select
+            aria-label="Version"
+            data-row=""
+            value={data.shown.version}
+            onChange={event => setQuery({ version: event.currentTarget.value })}
+          >
+            {data.versions.toReversed().map(each => (
+              <option key={each.version} value={each.version}>
+                Version {each.version}
+              </option>
+            ))}
+          </select>
         )}
         {data !== null && data.before !== null && (
           <button
             type="button"
-            class="right"
             aria-pressed={!isWhole}
             onClick={() => setQuery({ whole: isWhole ? null : '1' })}
           >
-            Changes since version {data.before.version}
+            Compare with version {data.before.version}
           </button>
         )}
-      </div>
+      </PageHead>
       <Freshness live={live} />
       {data !== null && (
         <>
           <p class="note">
-            Compatibility: {levelOf(data.compatibility)}.{' '}
-            <span class="muted">{meaningOf(data.compatibility)}</span>
+            <b>Compatibility: {data.compatibility}.</b> {meaningOf(data.compatibility)}
           </p>
           <SchemaLines shown={data.shown} before={isWhole ? null : data.before} />
           {data.shown.references.map(({ name, subject: other, version: used }) => (
             <p key={name}>
-              Uses {name} of <Link to={schemaPath(other, used)}>{other}</Link> version {used}.
+              This schema references {name} from <Link to={schemaPath(other, used)}>{other}</Link>{' '}
+              version {used}.
             </p>
           ))}
         </>
@@ -196,8 +185,10 @@ function SubjectPage({ subject }: { readonly subject: string }) {
 
 function meaningOf(compatibility: string): string {
   const text = LEVELS[compatibility.replace('_TRANSITIVE', '')] ?? ''
-  const of = compatibility.endsWith('_TRANSITIVE') ? '; that holds for all versions before' : ''
-  return text === '' ? '' : `${text.charAt(0).toUpperCase()}${text.slice(1)}${of}.`
+  const scope = compatibility.endsWith('_TRANSITIVE')
+    ? ' This also holds for all earlier versions.'
+    : ''
+  return text === '' ? '' : `${text}.${scope}`
 }
 
 function SchemaLines(props: { readonly shown: SchemaText; readonly before: SchemaText | null }) {

@@ -2,9 +2,10 @@
 
 import type { FoundRecords } from '@weir/console-api/types'
 import { exactTime, plural } from './format.ts'
+import { Empty, number, PageHead, Table } from './layout.tsx'
 import { usePolled } from './live.ts'
 import { Link, path, usePlace } from './router.tsx'
-import { Inline, Text } from './text.tsx'
+import { Inline } from './text.tsx'
 import { Freshness } from './ui.tsx'
 
 const ONCE_MS = 3_600_000
@@ -16,50 +17,43 @@ export function SearchPage() {
   const { data } = live
   return (
     <main>
-      <div class="bar">
-        <h1>
-          Records with “<Text>{text}</Text>”
-        </h1>
-        {data !== null && (
-          <span class="muted" role="status">
-            {plural(data.records.length, 'record')} of the last hour, in {data.searchedTopics} of{' '}
-            {plural(data.topics, 'topic')} with news, oldest first
-          </span>
-        )}
-      </div>
+      <PageHead
+        title={`Records that contain “${text}”`}
+        about={
+          data === null
+            ? undefined
+            : `${plural(data.records.length, 'record')} from the last hour, oldest first. The search covered ${data.searchedTopics} of the ${plural(data.topics, 'topic')} with recent records.`
+        }
+      />
       <Freshness live={live} />
       {data?.records.length === 0 && (
-        <p class="empty">Nothing found. Older records are found on the page of their topic.</p>
+        <Empty title="No matching records">
+          <p>To search older records, open their topic and use its filter.</p>
+        </Empty>
       )}
       {data !== null && data.records.length > 0 && (
-        <table class="rows fold">
-          <thead>
-            <tr>
-              <th>Time</th>
-              <th>Topic</th>
-              <th>Key</th>
-              <th>Value</th>
-            </tr>
-          </thead>
-          <tbody>
-            {data.records.map(record => (
-              <tr key={`${record.topic}/${record.partition}/${record.offset}`}>
-                <td class="mono">{exactTime(record.timeMs)}</td>
-                <td>
-                  <Link isRow to={path('topics', record.topic, record.partition, record.offset)}>
-                    {record.topic}
-                  </Link>
-                </td>
-                <td class="mono">
-                  <Inline bytes={record.key} none="no key" />
-                </td>
-                <td class="mono one-line">
-                  <Inline bytes={record.value} />
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
+        <Table
+          columns={[
+            { title: 'Topic' },
+            { title: 'Timestamp', class: 'mono' },
+            number('Partition'),
+            number('Offset'),
+            { title: 'Key', class: 'mono' },
+            { title: 'Value', class: 'mono one-line' },
+          ]}
+          rows={data.records}
+          keyOf={({ topic, partition, offset }) => `${topic}/${partition}/${offset}`}
+          cells={({ topic, partition, offset, timeMs, key, value }) => [
+            <Link isRow to={path('topics', topic, partition, offset)}>
+              {topic}
+            </Link>,
+            exactTime(timeMs),
+            partition,
+            offset,
+            <Inline bytes={key} terms={[text]} />,
+            <Inline bytes={value} none="tombstone (null)" terms={[text]} isOneLine />,
+          ]}
+        />
       )}
     </main>
   )

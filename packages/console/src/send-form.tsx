@@ -4,6 +4,7 @@
 import type { SentRecords, ShownBytes, ShownRecord } from '@weir/console-api/types'
 import { useState } from 'preact/hooks'
 import { call } from './api.ts'
+import { Field } from './layout.tsx'
 import { go, path } from './router.tsx'
 import { tell } from './store.ts'
 import { Dialog, Failure } from './ui.tsx'
@@ -52,6 +53,17 @@ export function isCut({ key, value, headers }: ShownRecord): boolean {
   return [key, value, ...headers.map(([, each]) => each)].some(each => each?.isCut)
 }
 
+/** The parser's complaint about a text that starts like JSON; null for valid JSON and for other text. */
+function jsonProblemOf(text: string): string | null {
+  if (!/^\s*[{[]/.test(text)) return null
+  try {
+    JSON.parse(text)
+    return null
+  } catch (error) {
+    return (error as Error).message
+  }
+}
+
 export function SendForm(props: {
   readonly topic: string
   readonly record?: ShownRecord
@@ -59,6 +71,9 @@ export function SendForm(props: {
 }) {
   const { topic, record, onClose } = props
   const [error, setError] = useState<Error | null>(null)
+  const [isTombstone, setTombstone] = useState(record?.value === null)
+  const [jsonProblem, setJsonProblem] = useState(() => jsonProblemOf(shown(record?.value)))
+  const hasWarning = jsonProblem !== null && !isTombstone
   const isTooLong = record !== undefined && isCut(record)
   const send = async (event: SubmitEvent) => {
     event.preventDefault()
@@ -66,7 +81,8 @@ export function SendForm(props: {
     const typed = (name: string) => String(form.get(name) ?? '')
     const headers = headersOf(typed('headers'), record?.headers ?? [])
     const key = content(typed('key'), record?.key, inInput)
-    const value = record === undefined ? typed('value') : content(typed('value'), record.value)
+    const given = record?.value ? content(typed('value'), record.value) : typed('value')
+    const value = isTombstone ? null : given
     try {
       const { sent } = await call<SentRecords>(
         'POST',
@@ -77,7 +93,7 @@ export function SendForm(props: {
       )
       const [first] = sent
       if (first === undefined) return
-      tell(`Sent to ${topic}/${first.partition} as ${first.offset}`)
+      tell(`Produced to ${topic}/${first.partition} at offset ${first.offset}.`)
       onClose()
       go(path('topics', topic, first.partition, first.offset))
     } catch (failure) {
@@ -85,46 +101,76 @@ export function SendForm(props: {
     }
   }
   const binary = (bytes: ShownBytes | null | undefined) =>
-    bytes?.base64 === undefined ? '' : ` (${bytes.bytes} B binary, kept unless you type)`
+    bytes?.base64 === undefined
+      ? undefined
+      : `The ${bytes.bytes} binary bytes are kept unless you type here.`
   return (
     <Dialog
-      title={record === undefined ? `Send a record to ${topic}` : `Send again to ${topic}`}
+      title={record === undefined ? `Produce a record to ${topic}` : `Produce again to ${topic}`}
       onClose={onClose}
     >
       <form onSubmit={send}>
-        <label class="field">
-          Key{binary(record?.key)}
+        <Field
+          label="Key"
+          hint={binary(record?.key) ?? 'Records with the same key go to the same partition.'}
+        >
           <input
             name="key"
+            class="mono"
             autocomplete="off"
             spellcheck={false}
             defaultValue={shown(record?.key)}
           />
-        </label>
-        <label class="field">
-          Value{binary(record?.value)}
+        </Field>
+        <Field label="Value" hint={binary(record?.value)}>
           <textarea
             name="value"
             rows={8}
             autofocus
             spellcheck={false}
+            disabled={isTombstone}
             defaultValue={shown(record?.value)}
+            onInput={event => setJsonProblem(jsonProblemOf(event.currentTarget.value))}
           />
-        </label>
-        <label class="field">
-          Headers, one a line: <code>name: value</code>
+        </Field>
+        <div role="status">
+          {hasWarning && (
+            <p class="note warn">The value looks like JSON but is not valid: {jsonProblem}</p>
+          )}
+        </div>
+        <p>
+          <label>
+            <input
+              type="checkbox"
+              checked={isTombstone}
+              onChange={() => setTombstone(!isTombstone)}
+            />
+            Tombstone{' '}
+            <span class="muted">(a null value, which deletes the key on a compacted topic)</span>
+          </label>
+        </p>
+        <Field
+          label="Headers"
+          hint={
+            <>
+              One header per line, as <code>name: value</code>.
+            </>
+          }
+        >
           <textarea
             name="headers"
             rows={2}
             spellcheck={false}
             defaultValue={headerLines(record?.headers ?? [])}
           />
-        </label>
-        {isTooLong && <p class="note warn">The record is too long to be sent from here.</p>}
+        </Field>
+        {isTooLong && (
+          <p class="note warn">The record is too large to be produced from the console.</p>
+        )}
         <Failure error={error} />
         <footer>
           <button type="submit" class="primary" disabled={isTooLong}>
-            Send
+            {hasWarning ? 'Produce anyway' : 'Produce'}
           </button>
         </footer>
       </form>

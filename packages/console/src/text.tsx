@@ -1,6 +1,7 @@
 // People's text: always text, in its own direction, with what is invisible made visible.
 
 import type { ShownBytes } from '@weir/console-api/types'
+import type { ComponentChildren } from 'preact'
 
 /** Control characters, and marks that change the direction of what follows. */
 const INVISIBLE = /[\p{Cc}\p{Cf}]/gu
@@ -15,20 +16,60 @@ export function visible(text: string): string {
   })
 }
 
-export function Text({ children }: { readonly children: string }) {
-  return <bdi dir="auto">{visible(children)}</bdi>
+/** More marks in one text would only slow the page down. */
+const MAX_MARKS = 200
+
+/** The text with each occurrence of the terms highlighted. */
+export function marked(text: string, terms: readonly string[] = []): ComponentChildren {
+  const wanted = terms.filter(term => term !== '').sort((a, b) => b.length - a.length)
+  if (wanted.length === 0) return visible(text)
+  const pattern = wanted.map(term => term.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|')
+  const parts: ComponentChildren[] = []
+  let at = 0
+  for (const { index, 0: match } of text.matchAll(new RegExp(pattern, 'g'))) {
+    parts.push(visible(text.slice(at, index)), <mark>{visible(match)}</mark>)
+    at = index + match.length
+    if (parts.length >= 2 * MAX_MARKS) break
+  }
+  return [...parts, visible(text.slice(at))]
 }
 
-/** A key or value on one line: no value, an empty one and the text `null` look different. */
-export function Inline({ bytes, none = 'no value' }: { bytes: ShownBytes | null; none?: string }) {
+export function Text({
+  children,
+  terms,
+}: {
+  readonly children: string
+  readonly terms?: readonly string[]
+}) {
+  return <bdi dir="auto">{marked(children, terms)}</bdi>
+}
+
+/** The characters before the first match that one line of a list has room for. */
+const LEAD_CHARS = 12
+
+/** Starts a long line shortly before its first match, which would otherwise be cut off. */
+function fromFirstMatch(text: string, terms: readonly string[]): string {
+  const first = Math.min(...terms.map(term => text.indexOf(term)).filter(index => index >= 0))
+  return Number.isFinite(first) && first > 2 * LEAD_CHARS
+    ? `…${text.slice(first - LEAD_CHARS)}`
+    : text
+}
+
+/** A key or value as text. A missing one, an empty one and the string `null` look different. */
+export function Inline(props: {
+  readonly bytes: ShownBytes | null
+  readonly none?: string
+  readonly terms?: readonly string[]
+  readonly isOneLine?: boolean
+}) {
+  const { bytes, none = 'null', terms = [], isOneLine = false } = props
   if (bytes === null) return <i class="none">{none}</i>
   if (bytes.bytes === 0) return <i class="none">empty</i>
-  const { decoded } = bytes
-  if (decoded?.text != null) return <Text>{decoded.text}</Text>
-  if (bytes.text === undefined) {
+  const text = bytes.decoded?.text ?? bytes.text
+  if (text === undefined) {
     return <i class="none">{`${bytes.bytes} B binary ${hexStart(bytes.base64 ?? '')}`}</i>
   }
-  return <Text>{bytes.text}</Text>
+  return <Text terms={terms}>{isOneLine ? fromFirstMatch(text, terms) : text}</Text>
 }
 
 export function bytesOf(bytes: ShownBytes): Uint8Array {

@@ -1,26 +1,29 @@
-// Changes settings of a topic, and says first what that does; deletes a topic, whose name has to be typed.
+// A topic's configuration, and the dialog that changes one setting after a preview of its effect.
 
-import type {
-  ClientsInUse,
-  GroupColumns,
-  Topic,
-  TopicChange,
-  TopicSetting,
-} from '@weir/console-api/types'
+import type { Topic, TopicChange, TopicSetting } from '@weir/console-api/types'
 import { useEffect, useState } from 'preact/hooks'
 import { call } from './api.ts'
-import { plural, size } from './format.ts'
-import { useLive } from './live.ts'
-import { go, setQuery, usePlace } from './router.tsx'
+import { count, plural, readableSetting, sentence, size } from './format.ts'
+import { Badge, Field, Table, text } from './layout.tsx'
+import { setQuery, usePlace } from './router.tsx'
 import { tell } from './store.ts'
-import { KEEP } from './topic-form.tsx'
-import { Button, Dialog, Failure } from './ui.tsx'
+import { Button, Dialog } from './ui.tsx'
 
 function warningsOf({ deletedBytes, deletedRecords, effects }: TopicChange): string[] {
-  const sentences = effects.map(text => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`)
+  const sentences = effects.map(sentence)
   if (deletedBytes === 0) return sentences
-  const deleted = `${plural(deletedRecords, 'record')} (${size(deletedBytes)})`
-  return [`The next retention check deletes ${deleted} permanently.`, ...sentences]
+  const deleted = `up to ${plural(deletedRecords, 'record')} (${size(deletedBytes)})`
+  return [`The next retention check permanently deletes ${deleted}.`, ...sentences]
+}
+
+function hintFor(name: string, plain: string | null | undefined): string | undefined {
+  const isDuration = name.endsWith('.ms')
+  if (!isDuration && !name.endsWith('.bytes')) return undefined
+  const readable = readableSetting(name, plain ?? null)
+  if (readable === 'unlimited') return 'This value means no limit.'
+  if (readable !== null)
+    return `${count(plain?.trim() ?? 0)} ${isDuration ? 'ms' : 'bytes'} (${readable})`
+  return isDuration ? 'For example 90s, 11h or 7 days.' : 'For example 500 MB or 2 GiB.'
 }
 
 function Warnings({
@@ -51,7 +54,11 @@ export function Settings({
   const [changing, setChanging] = useState<TopicSetting | null>(null)
   const isAll = query.get('all') === '1'
   if (topic.settings === null)
-    return <p class="note warn">needs DESCRIBE_CONFIGS on topic {topic.name}</p>
+    return (
+      <p class="note warn">
+        Viewing the configuration requires the DESCRIBE_CONFIGS permission on this topic.
+      </p>
+    )
   const usual = new Set([
     'retention.ms',
     'retention.bytes',
@@ -63,39 +70,41 @@ export function Settings({
   const shown = topic.settings.filter(each => isAll || !each.isDefault || usual.has(each.name))
   return (
     <>
-      <table class="rows fold settings">
-        <thead>
-          <tr>
-            <th>Setting</th>
-            <th>Value</th>
-            <th>What it does</th>
-          </tr>
-        </thead>
-        <tbody>
-          {shown.map(setting => (
-            <tr key={setting.name}>
-              <td>{setting.name}</td>
-              <td>
-                <Button
-                  class="quiet mono"
-                  lack={topic.lacks.alterConfigs}
-                  data-row=""
-                  onClick={() => setChanging(setting)}
-                >
-                  {setting.value || '–'}
-                </Button>
-                {!setting.isDefault && <span class="muted"> changed</span>}
-              </td>
-              <td class="muted">{setting.doc}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-      <p>
-        <button type="button" onClick={() => setQuery({ all: isAll ? null : '1' })}>
-          {isAll ? 'Only the usual ones' : `All ${topic.settings.length} settings`}
-        </button>
-      </p>
+      <div class="bar">
+        <label>
+          <input
+            type="checkbox"
+            checked={isAll}
+            onChange={() => setQuery({ all: isAll ? null : '1' })}
+          />
+          Show all {topic.settings.length} settings
+        </label>
+      </div>
+      <Table
+        class="settings"
+        columns={[text('Setting'), text('Value'), text('Description'), text('Action')]}
+        rows={shown}
+        keyOf={({ name }) => name}
+        cells={setting => [
+          <code>{setting.name}</code>,
+          <>
+            <b>{readableSetting(setting.name, setting.value) ?? (setting.value || '–')}</b>{' '}
+            {!setting.isDefault && <Badge tone="muted">Overridden</Badge>}
+            {readableSetting(setting.name, setting.value) !== null && (
+              <small>{setting.value}</small>
+            )}
+          </>,
+          <span class="muted">{setting.doc}</span>,
+          <Button
+            lack={topic.lacks.alterConfigs}
+            data-row=""
+            aria-label={`Edit ${setting.name}`}
+            onClick={() => setChanging(setting)}
+          >
+            Edit
+          </Button>,
+        ]}
+      />
       {changing !== null && (
         <SettingForm
           topic={topic.name}
@@ -149,9 +158,7 @@ function SettingForm(props: {
   const apply = async (next: string | null) => {
     try {
       await change(next, false)
-      tell(
-        `${setting.name} of ${topic} ${next === null ? 'is the default again' : `is now ${next}`}; it was ${setting.value}`,
-      )
+      tell(`${setting.name} of ${topic} is now ${next ?? 'the default'}. It was ${setting.value}.`)
       onChanged()
       onClose()
     } catch (failure) {
@@ -166,112 +173,31 @@ function SettingForm(props: {
     <Dialog title={setting.name} onClose={onClose}>
       <form onSubmit={submit}>
         <p class="muted">{setting.doc}</p>
-        {setting.name === 'retention.ms' && (
-          <p class="bar">
-            {KEEP.map(([title, ms]) => (
-              <button
-                type="button"
-                key={title}
-                aria-pressed={value === String(ms)}
-                onClick={() => setValue(String(ms))}
-              >
-                {title}
-              </button>
-            ))}
-          </p>
-        )}
-        <label class="field">
-          Value
+        <Field
+          label="Value"
+          hint={hintFor(
+            setting.name,
+            effect?.settings[setting.name] ?? (value === setting.value ? value : null),
+          )}
+          error={error === null ? null : sentence(error.message)}
+        >
           <input
             class="mono"
             autofocus
             value={value}
             onInput={event => setValue(event.currentTarget.value)}
           />
-        </label>
+        </Field>
         {effect !== null && <Warnings effect={effect} />}
         {defaultEffect !== null && <Warnings effect={defaultEffect} prefix="With the default: " />}
-        <Failure error={error} />
         <footer>
           {!setting.isDefault && (
             <button type="button" onClick={() => void backToDefault().catch(setError)}>
-              {defaultEffect === null ? 'Back to the default' : 'Use the default anyway'}
+              {defaultEffect === null ? 'Reset to default' : 'Use the default anyway'}
             </button>
           )}
           <button type="submit" class="primary" disabled={effect === null}>
-            Change
-          </button>
-        </footer>
-      </form>
-    </Dialog>
-  )
-}
-
-/** Who would miss it: clients that are connected, and groups that may come back. */
-function useUsers(topic: string): readonly string[] {
-  const { data } = useLive<ClientsInUse>(`clients?topic=${encodeURIComponent(topic)}`)
-  const groups = useLive<GroupColumns>('groups').data
-  const clients = (use: 'receivedBytes' | 'sentBytes') =>
-    (data?.clients ?? [])
-      .filter(({ topics }) => topics.some(each => each.topic === topic && each[use] > 0))
-      .map(({ clientId, host }) => clientId || host)
-  const readers = (groups?.name ?? []).filter((_, index) => groups?.topics[index]?.includes(topic))
-  const named = (what: string, names: readonly string[]) =>
-    names.length === 0 ? [] : [`${what} ${[...new Set(names)].slice(0, 5).join(', ')}`]
-  return [
-    ...named('is written by', clients('receivedBytes')),
-    ...named('is read by', clients('sentBytes')),
-    ...named(readers.length === 1 ? 'has offsets of group' : 'has offsets of groups', readers),
-  ]
-}
-
-export function DeleteForm({
-  topic,
-  onClose,
-}: {
-  readonly topic: Topic
-  readonly onClose: () => void
-}) {
-  const [typed, setTyped] = useState('')
-  const [error, setError] = useState<Error | null>(null)
-  const { name, records, bytes } = topic
-  const users = useUsers(name)
-  const remove = async (event: Event) => {
-    event.preventDefault()
-    try {
-      await call('DELETE', `topics/${encodeURIComponent(name)}`, { name: typed })
-      tell(`${name} deleted`)
-      onClose()
-      go('/topics')
-    } catch (failure) {
-      setError(failure as Error)
-    }
-  }
-  return (
-    <Dialog title={`Delete ${name}`} onClose={onClose}>
-      <form onSubmit={remove}>
-        <p class="note bad">
-          {plural(records, 'record')}, {size(bytes)}. This is final: the broker keeps no deleted
-          topics.
-        </p>
-        {users.length > 0 && (
-          <p>
-            {name} {users.join('; ')}.
-          </p>
-        )}
-        <label class="field">
-          Type the name of the topic
-          <input
-            autofocus
-            autocomplete="off"
-            value={typed}
-            onInput={event => setTyped(event.currentTarget.value)}
-          />
-        </label>
-        <Failure error={error} />
-        <footer>
-          <button type="submit" class="danger" disabled={typed !== name}>
-            Delete
+            Save
           </button>
         </footer>
       </form>

@@ -3,24 +3,26 @@
 import type { GroupColumns, QueueNames, TopicColumns } from '@weir/console-api/types'
 import { useMemo, useState } from 'preact/hooks'
 import { me } from './api.ts'
-import { ago, count, HEALTH, rate, size } from './format.ts'
+import { ago, count, HEALTH, OFFLINE, plural, rate, size } from './format.ts'
 import { Behind } from './groups.tsx'
+import { Badge, Empty, PageHead } from './layout.tsx'
 import { useLive, usePolled } from './live.ts'
 import { go, Link, path, setQuery, usePlace, useTyped } from './router.tsx'
 import { favourites, useStore } from './store.ts'
 import { Text } from './text.tsx'
 import { TopicForm } from './topic-form.tsx'
-import { Button, Freshness, Silent } from './ui.tsx'
+import { Button, Filter, Freshness, Silent } from './ui.tsx'
 import { useWindow } from './window.ts'
 
+/** The title and the explanation of each column. */
 const SORTS = {
-  name: 'Topic',
-  records: 'Records',
-  bytes: 'Size',
-  recordsPerSecond: 'Rate',
-  oldestMs: 'Oldest',
-  partitions: 'Partitions',
-  health: 'Copies',
+  name: ['Topic', ''],
+  partitions: ['Partitions', ''],
+  health: ['Replicas', 'per partition'],
+  records: ['Offsets', 'records and gaps'],
+  bytes: ['Size', 'of one replica'],
+  recordsPerSecond: ['Produce rate', 'records/s'],
+  oldestMs: ['Oldest batch', ''],
 } as const
 type Sort = keyof typeof SORTS
 
@@ -97,54 +99,44 @@ export function Topics() {
   }
   return (
     <main>
+      <PageHead title="Topics" about="Each topic is a log of records, split into partitions.">
+        <Button class="primary" lack={me.value?.createTopic} onClick={() => setCreating(true)}>
+          New topic
+        </Button>
+      </PageHead>
       <div class="bar">
-        <h1>Topics</h1>
-        <input
-          type="search"
-          aria-label="Part of the name"
-          placeholder="part of the name"
-          {...typed.input}
-          onKeyDown={event => event.key === 'Enter' && open()}
-        />
-        <span class="muted" role="status">
-          {topics === null ? '' : `${count(shown.length)} of ${count(topics.name.length)}`}
-        </span>
+        <Filter label="Filter by name" typed={typed} onEnter={open} />
         <label>
           <input
             type="checkbox"
             checked={withInternal}
             onChange={() => setQuery({ internal: withInternal ? null : '1' })}
           />
-          internal
+          Show internal topics
         </label>
-        <Button
-          class="primary right"
-          lack={me.value?.createTopic}
-          onClick={() => setCreating(true)}
-        >
-          New topic
-        </Button>
+        <span class="muted right" role="status">
+          {topics !== null && `${count(shown.length)} of ${plural(topics.name.length, 'topic')}`}
+        </span>
       </div>
       <Freshness live={live} />
       <Silent nodes={topics?.silent} />
-      {topics !== null && topics.name.every((_, index) => topics.isInternal[index] === 1) && (
-        <FirstSteps />
-      )}
+      {topics?.name.every((_, index) => topics.isInternal[index] === 1) && <FirstSteps />}
       {topics !== null && shown.length === 0 && words !== '' && (
-        <p class="empty">
-          No topic has “{words}” in its name. <Link to="/topics">Show all</Link>
-        </p>
+        <Empty title={`No topic matches “${words}”`}>
+          <Link class="button" to="/topics">
+            Show all topics
+          </Link>
+        </Empty>
       )}
       {shown.length > 0 && topics !== null && (
-        <table ref={view.ref} class="rows topics" aria-rowcount={shown.length}>
-          <thead>
-            <tr>
-              {Object.entries(SORTS).map(([key, title]) => (
-                <>
-                  {key === 'partitions' && <th class="c-reader">Slowest reader</th>}
+        <div class="scroll">
+          <table ref={view.ref} class="rows topics" aria-rowcount={shown.length}>
+            <thead>
+              <tr>
+                {Object.entries(SORTS).map(([key, [title, hint]]) => (
                   <th
                     key={key}
-                    class={`c-${key}`}
+                    class={`c-${key} ${key === 'name' || key === 'health' ? '' : 'number'}`}
                     aria-sort={
                       key === sort ? (key === 'name' ? 'ascending' : 'descending') : undefined
                     }
@@ -156,28 +148,32 @@ export function Topics() {
                       {title}
                       {key === sort && key !== 'name' ? ' ↓' : ''}
                     </button>
+                    <small>{hint}</small>
                   </th>
-                </>
+                ))}
+                <th class="c-reader">
+                  Slowest group<small>and its time lag</small>
+                </th>
+              </tr>
+            </thead>
+            <tbody>
+              <tr class="space" style={{ height: `${view.before}px` }} />
+              {shown.slice(view.from, view.to).map((index, row) => (
+                <TopicRow
+                  // Rows that stay and get other texts are faster than new ones. Where they change places by
+                  // themselves, the focus goes with the topic.
+                  key={sort === 'name' ? view.from + row : topics.name[index]}
+                  topics={topics}
+                  index={index}
+                  stars={stars}
+                  reader={readers.get(topics.name[index] ?? '') ?? null}
+                  queue={queueOf.get(topics.name[index] ?? '') ?? null}
+                />
               ))}
-            </tr>
-          </thead>
-          <tbody>
-            <tr class="space" style={{ height: `${view.before}px` }} />
-            {shown.slice(view.from, view.to).map((index, row) => (
-              <TopicRow
-                // Rows that stay and get other texts are faster than new ones. Where they change places by
-                // themselves, the focus goes with the topic.
-                key={sort === 'name' ? view.from + row : topics.name[index]}
-                topics={topics}
-                index={index}
-                stars={stars}
-                reader={readers.get(topics.name[index] ?? '') ?? null}
-                queue={queueOf.get(topics.name[index] ?? '') ?? null}
-              />
-            ))}
-            <tr class="space" style={{ height: `${view.after}px` }} />
-          </tbody>
-        </table>
+              <tr class="space" style={{ height: `${view.after}px` }} />
+            </tbody>
+          </table>
+        </div>
       )}
       {isCreating && <TopicForm onClose={() => setCreating(false)} />}
     </main>
@@ -199,6 +195,7 @@ function TopicRow(props: {
   const health = topics.health[index] ?? 0
   const oldest = topics.oldestMs[index] ?? -1
   const copies = topics.copies[index] ?? 0
+  const partial = (figure: string) => (health === OFFLINE ? `≥ ${figure}` : figure)
   return (
     <tr>
       <td class="c-name">
@@ -211,52 +208,70 @@ function TopicRow(props: {
         >
           {isStar ? '★' : '☆'}
         </button>
-        <Link to={path('topics', name)} isRow>
+        <Link to={path('topics', name)} title={name} isRow>
           {name}
         </Link>
       </td>
-      <td class="c-records" data-label="records">
-        {count(topics.records[index] ?? 0)}
-      </td>
-      <td class="c-bytes">{size(topics.bytes[index] ?? 0)}</td>
-      <td class="c-recordsPerSecond">{rate(topics.recordsPerSecond[index] ?? 0)}/s</td>
-      <td class="c-oldestMs">{oldest < 0 ? '–' : ago(oldest)}</td>
-      <td class="c-reader">
-        {reader === null && queue !== null ? (
-          <Link to={path('queues', queue)}>
-            queue <Text>{queue}</Text>
-          </Link>
-        ) : reader === null ? (
-          <span class="muted">nobody reads</span>
+      <td class="c-partitions number">{topics.partitions[index]}</td>
+      <td class="c-health">
+        {health === 0 ? (
+          <>
+            {copies} <span class="muted">in sync</span>
+          </>
         ) : (
+          <Badge tone={health > 1 ? 'bad' : 'warn'}>{HEALTH[health]}</Badge>
+        )}
+      </td>
+      <td class="c-records number" data-label="Offsets">
+        {partial(count(topics.records[index] ?? 0))}
+      </td>
+      <td class="c-bytes number" data-label="Size">
+        {partial(size(topics.bytes[index] ?? 0))}
+      </td>
+      <td class="c-recordsPerSecond number">
+        {topics.isMeasured[index] ? (
+          rate(topics.recordsPerSecond[index] ?? 0)
+        ) : (
+          <span class="muted">measuring…</span>
+        )}
+      </td>
+      <td class="c-oldestMs number">{oldest < 0 ? '–' : ago(oldest)}</td>
+      <td class="c-reader">
+        {reader !== null ? (
           <>
             <Link to={path('groups', reader.group)}>
               <Text>{reader.group}</Text>
             </Link>{' '}
-            <Behind ms={reader.behindMs} />
+            {health === OFFLINE ? (
+              <span class="warn">unknown</span>
+            ) : (
+              <Behind ms={reader.behindMs} />
+            )}
           </>
-        )}
-      </td>
-      <td class="c-partitions">{topics.partitions[index]}</td>
-      <td class="c-health">
-        {health === 0 ? (
-          <span class="muted">{copies === 1 ? 'one copy' : `${copies} in sync`}</span>
+        ) : queue !== null ? (
+          <>
+            <Link to={path('queues', queue)}>
+              <Text>{queue}</Text>
+            </Link>{' '}
+            <span class="muted">queue</span>
+          </>
         ) : (
-          <b class={health > 1 ? 'bad' : 'warn'}>▲ {HEALTH[health]}</b>
+          <span class="muted">–</span>
         )}
       </td>
     </tr>
   )
 }
 
-function FirstSteps() {
+export function FirstSteps() {
   const address = me.value?.address ?? '127.0.0.1:9092'
   return (
-    <section class="empty">
-      <p>There is no topic yet. Make one with the button above, or from a terminal:</p>
+    <Empty title="No topics yet">
+      <p>
+        Point any Kafka client at <code>{address}</code>, use “New topic” on the Topics page, or run
+        these commands:
+      </p>
       <pre>{`weir topics create hello --bootstrap ${address}\necho hi | weir produce hello --bootstrap ${address}`}</pre>
-      <p>or by writing to it from any Kafka client:</p>
-      <pre>{`const kafka = new Kafka({ brokers: ['${address}'] })\nconst producer = kafka.producer()\nawait producer.connect()\nawait producer.send({ topic: 'hello', messages: [{ value: 'hi' }] })`}</pre>
-    </section>
+    </Empty>
   )
 }

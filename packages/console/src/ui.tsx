@@ -4,8 +4,9 @@ import type { SilentNode } from '@weir/console-api/types'
 import type { ButtonHTMLAttributes, ComponentChildren } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
 import type { CallError } from './api.ts'
-import { ago, exactTime } from './format.ts'
+import { ago, exactTime, sentence } from './format.ts'
 import type { Live } from './live.ts'
+import type { useTyped } from './router.tsx'
 import { isUtc, tell, useStore } from './store.ts'
 
 type ButtonProps = ButtonHTMLAttributes & {
@@ -16,13 +17,13 @@ type ButtonProps = ButtonHTMLAttributes & {
 
 export function Button({ lack, children, onClick, class: className, ...rest }: ButtonProps) {
   const isOff = lack !== undefined && lack !== null
-  const explain = () => tell(lack ?? '')
+  const explain = () => tell(sentence(lack ?? ''))
   return (
     <button
       type="button"
       class={className as string}
       aria-disabled={isOff}
-      title={isOff ? lack : undefined}
+      title={isOff ? sentence(lack) : undefined}
       onClick={isOff ? explain : onClick}
       {...rest}
     >
@@ -85,8 +86,7 @@ export function Failure({ error }: { readonly error: CallError | Error | null })
   const { fix } = error as CallError
   return (
     <p class="note bad" role="alert">
-      <b>{error.message}</b>
-      {fix ? ` – ${fix}` : ''}
+      <b>{sentence(error.message)}</b> {fix ? sentence(fix) : ''}
     </p>
   )
 }
@@ -98,19 +98,19 @@ export function Freshness({ live }: { readonly live: Live<unknown> }) {
   if (data === null || error.status >= 400) return <Failure error={error} />
   return (
     <p class="note warn" role="status">
-      {error.message}
+      {sentence(error.message)}
       {staleSince === null || Date.now() - staleSince < 1_000
         ? ''
-        : `: this is from ${ago(staleSince)}`}
-      , trying again
+        : ` This data is from ${ago(staleSince)}.`}{' '}
+      The console keeps trying.
     </p>
   )
 }
 
 export function Silent({ nodes }: { readonly nodes: readonly SilentNode[] | undefined }) {
   if (nodes === undefined || nodes.length === 0) return null
-  const names = nodes.map(({ nodeId, reason }) => `node ${nodeId} (${reason})`).join(', ')
-  return <p class="note warn">Without {names}: its part is missing here.</p>
+  const names = nodes.map(({ nodeId, reason }) => `broker ${nodeId} (${reason})`).join(', ')
+  return <p class="note warn">These figures are incomplete. They lack the data of {names}.</p>
 }
 
 /** Exact and relative together. */
@@ -120,8 +120,26 @@ export function Time({ ms, isShort }: { readonly ms: number; readonly isShort?: 
   if (isShort) return <time title={exactTime(ms)}>{ago(ms)}</time>
   return (
     <time>
-      {exactTime(ms, { withMs: false })} <span class="muted">{ago(ms)}</span>
+      {exactTime(ms, { withMs: false })} <span class="muted">({ago(ms)})</span>
     </time>
+  )
+}
+
+/** The filter of a list, whose text is kept in the address. */
+export function Filter(props: {
+  readonly label: string
+  readonly typed: ReturnType<typeof useTyped>
+  readonly onEnter?: () => void
+}) {
+  const { label, typed, onEnter } = props
+  return (
+    <input
+      type="search"
+      aria-label={label}
+      placeholder={label}
+      {...typed.input}
+      onKeyDown={event => event.key === 'Enter' && onEnter?.()}
+    />
   )
 }
 

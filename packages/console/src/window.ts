@@ -1,14 +1,14 @@
 // Which rows of a long table are visible. The others are empty space: 10,000 rows would take seconds.
 
-import { useEffect, useRef, useState } from 'preact/hooks'
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
 
-const ROW_PX = 32
+const ROW_REM = 2.5
 /** Where rows have two lines. */
-const NARROW_ROW_PX = 56
+const NARROW_ROW_REM = 4
 const MORE_ROWS = 15
 const SETTLED_MS = 200
 
-export const isNarrow = () => matchMedia('(max-width: 700px)').matches
+const isNarrow = () => matchMedia('(max-width: 44em)').matches
 
 /**
  * `content` changes with what the rows show: then the visible ones come first, and those around them when
@@ -16,7 +16,11 @@ export const isNarrow = () => matchMedia('(max-width: 700px)').matches
  */
 export function useWindow(rowCount: number, content: string) {
   const ref = useRef<HTMLTableElement>(null)
-  const rowPx = isNarrow() ? NARROW_ROW_PX : ROW_PX
+  const remPx = useMemo(
+    () => Number.parseFloat(getComputedStyle(document.documentElement).fontSize),
+    [],
+  )
+  const rowPx = (isNarrow() ? NARROW_ROW_REM : ROW_REM) * remPx
   const visible = Math.ceil(innerHeight / rowPx) + 1
   const [first, setFirst] = useState(0)
   const [settled, setSettled] = useState<string | null>(null)

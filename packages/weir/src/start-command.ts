@@ -134,7 +134,10 @@ async function startOne(
         http?.onStarted(node)
         onStarted?.(node.nodeId)
       },
-      onStopping: () => http?.onStopping(),
+      onStopping: () => {
+        webConsole.onStopping()
+        http?.onStopping()
+      },
       get consoleUrl() {
         return http?.consoleUrl ?? null
       },

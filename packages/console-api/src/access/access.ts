@@ -25,7 +25,7 @@ import {
   Subject,
 } from '@weir/security'
 import { hasLogin, securityProtocolOf } from '@weir/settings'
-import { type ApiCall, json, throwKafkaError } from '../call/api-call.ts'
+import { type ApiCall, json, missingRight, throwKafkaError } from '../call/api-call.ts'
 import { invalid } from '../call/input.ts'
 import type { Access, AccessDecision, Quota } from '../types.ts'
 
@@ -34,7 +34,9 @@ const LOOPBACK = '127.0.0.1'
 export async function listAccess(call: ApiCall): Promise<HttpResponse> {
   const { authorizer, settings } = call.services
   const lackOf = (operation: AclOperation) =>
-    call.sees(operation, 'CLUSTER', CLUSTER_NAME) ? null : `needs ${operation} on the cluster`
+    call.sees(operation, 'CLUSTER', CLUSTER_NAME)
+      ? null
+      : missingRight(operation, 'CLUSTER', CLUSTER_NAME)
   const describe = lackOf('DESCRIBE')
   const configs = lackOf('DESCRIBE_CONFIGS')
   const isOn = authorizer.parts !== null
@@ -121,12 +123,12 @@ export async function explainAccess(call: ApiCall): Promise<HttpResponse> {
   const host = query.get('from') || LOOPBACK
   const type = wordIn(RESOURCE_TYPES, query.get('type') || 'topic', 'type')
   const name = type === 'CLUSTER' ? CLUSTER_NAME : (query.get('name') ?? '')
-  if (name === '') throw invalid(`'name' says which ${type.toLowerCase()}`)
+  if (name === '') throw invalid(`'name' must be the name of a ${type.toLowerCase()}`)
   const operation = operationOf(type, query.get('operation') ?? '')
   const question = { principal, host, operation, type, name }
   const isOwn = principal === call.viewer.principal
   if (isOwn && !call.sees('DESCRIBE', 'CLUSTER', CLUSTER_NAME)) {
-    const reason = 'to see the rule needs DESCRIBE on the cluster'
+    const reason = 'seeing the rule requires the DESCRIBE permission on the cluster'
     const { parts } = call.services.authorizer
     const subject = new Subject(principal, call.user.host)
     const own = { operation, resourceType: type, resourceName: name }
@@ -150,7 +152,7 @@ function operationOf(type: ResourceType, text: string): AclOperation {
   const possible = OPERATIONS_BY_TYPE[type]
   if (possible.includes(operation)) return operation
   const words = possible.map(each => each.toLowerCase().replaceAll('_', '-')).join(', ')
-  throw invalid(`a ${type.toLowerCase()} has the operations ${words}`)
+  throw invalid(`the operations on a ${type.toLowerCase()} are ${words}`)
 }
 
 /** `describe-configs` is DESCRIBE_CONFIGS. */
@@ -162,5 +164,5 @@ function wordIn<Name extends string>(
   const name = text.toUpperCase().replaceAll('-', '_')
   if (Object.hasOwn(table, name)) return name as Name
   const words = Object.keys(table).map(each => each.toLowerCase().replaceAll('_', '-'))
-  throw invalid(`'${what}' is one of ${words.join(', ')}`)
+  throw invalid(`'${what}' must be one of ${words.join(', ')}`)
 }

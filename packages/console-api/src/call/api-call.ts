@@ -190,9 +190,9 @@ export class ApiCall {
   /** Null if the user may change what the ACLs allow, else why nothing. */
   get whyReadOnly(): string | null {
     if (this.services.settings.get('weir.console.mode') !== 'full') {
-      return 'nothing can be changed here: weir.console.mode is read-only'
+      return 'the console is read-only (weir.console.mode=read-only)'
     }
-    return this.user.mayChange ? null : 'log in to change anything'
+    return this.user.mayChange ? null : 'log in to make changes'
   }
 
   /** Null if the user may do it, else why not: for buttons that are there but disabled. */
@@ -209,7 +209,8 @@ export class ApiCall {
   ): Promise<Decoded<Message<S>>> {
     const { services } = this
     const row = services.apis.find(each => each.definition.key === api.key)
-    if (row === undefined) throw new ApiError(501, 'UNSUPPORTED', `${api.name} is not served`)
+    if (row === undefined)
+      throw new ApiError(501, 'UNSUPPORTED', `${api.name} is not supported by this broker`)
     const version = Math.min(row.maxVersion, api.maxVersion)
     // Through the codec, so that handlers see what a client would have sent.
     const request = decodeMessage(api.request, version, encodeToBuffer(api.request, version, body))
@@ -251,8 +252,8 @@ export class ApiCall {
   }
 }
 
-function missingRight(operation: AclOperation, type: ResourceType, name: string): string {
-  return `needs ${operation} on ${type === 'CLUSTER' ? 'the cluster' : `${type.toLowerCase()} ${name}`}`
+export function missingRight(operation: AclOperation, type: ResourceType, name: string): string {
+  return `this requires the ${operation} permission on ${type === 'CLUSTER' ? 'the cluster' : `${type.toLowerCase()} ${name}`}`
 }
 
 class Answer {

@@ -25,6 +25,6 @@ export function apiErrorOf(error: unknown, log: Logger): ApiError {
     return new ApiError(400, error.errorName, error.message || errorText(error.errorName))
   }
   log.error('a call of the web console failed', { error })
-  const fix = 'the log of the node says more'
-  return new ApiError(500, 'INTERNAL', 'the node could not answer', fix)
+  const fix = "see the broker's log for details"
+  return new ApiError(500, 'INTERNAL', 'the request failed with an internal error', fix)
 }

@@ -52,7 +52,7 @@ export async function streamEvents(
 ): Promise<HttpResponse> {
   const paths = (call.query.get('of') ?? '').split(',').filter(path => path !== '')
   if (paths.length === 0 || paths.length > MAX_CALLS) {
-    throw invalid(`'of' names 1 to ${MAX_CALLS} calls, with commas between them`)
+    throw invalid(`'of' must list 1 to ${MAX_CALLS} paths, separated by commas`)
   }
   return {
     status: 200,
@@ -110,7 +110,7 @@ function resize({ services }: ApiCall, totals: WatchTotals, size: Size, bytes: n
   const total = totals.bytes - size.bytes + bytes
   if (bytes > SMALL_BYTES && total > limit) {
     const message = `the open console pages watch more than ${limit} bytes`
-    throw new ApiError(503, 'BUSY', message, 'close some of them')
+    throw new ApiError(503, 'BUSY', message, 'close some browser tabs')
   }
   totals.bytes = total
   size.bytes = bytes
@@ -136,7 +136,8 @@ function lookAt(call: ApiCall, { path, pauses, route, totals, size }: Watched): 
     const startMs = clock.monotonicMs()
     try {
       const response = await route(call)
-      if (!('value' in response)) throw invalid(`${path} is no answer in JSON`)
+      if (!('value' in response))
+        throw invalid(`${path} does not respond with JSON, so it cannot be watched`)
       const difference = differenceBetween(before, response.value)
       const event = difference === null ? '' : `data: ${JSON.stringify({ [path]: difference })}\n\n`
       // The first event has the whole response, and a later one may replace all of it.

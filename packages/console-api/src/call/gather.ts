@@ -25,7 +25,7 @@ export async function gather<T>(
   const { metadata, nodeId } = call.services
   const others = [...metadata.brokers.values()].filter(each => each.brokerId !== nodeId)
   const answers = others.map(async ({ brokerId, fenced }) => {
-    if (fenced) return { nodeId: brokerId, reason: 'is stopped or does not reach the controller' }
+    if (fenced) return { nodeId: brokerId, reason: 'it is stopped or cannot reach the controller' }
     try {
       return { value: await askNode<T>(call, brokerId, { timeoutMs: GATHER_MS, ...question }) }
     } catch (error) {

@@ -7,18 +7,18 @@ import { ApiError } from './api-error.ts'
 export type Fields = Readonly<Record<string, unknown>>
 
 export async function bodyOf(call: ApiCall): Promise<Fields> {
-  return fieldsOf(await call.body(), 'the body')
+  return fieldsOf(await call.body(), 'the request body')
 }
 
 export function fieldsOf(value: unknown, what: string): Fields {
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Fields
-  throw invalid(`${what} has to be a JSON object`)
+  throw invalid(`${what} must be a JSON object`)
 }
 
 export function text(fields: Fields, name: string): string {
   const value = fields[name]
   if (typeof value === 'string') return value
-  throw invalid(`'${name}' has to be a text`)
+  throw invalid(`'${name}' must be a string`)
 }
 
 export function optionalText(fields: Fields, name: string): string | null {
@@ -29,7 +29,7 @@ export function optionalText(fields: Fields, name: string): string | null {
 export function wholeNumber(value: unknown, name: string): number {
   const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value
   if (typeof number === 'number' && Number.isSafeInteger(number)) return number
-  throw invalid(`'${name}' has to be a whole number`)
+  throw invalid(`'${name}' must be an integer`)
 }
 
 export function queryNumber(call: ApiCall, name: string): number | null {
@@ -40,7 +40,7 @@ export function queryNumber(call: ApiCall, name: string): number | null {
 export function list(fields: Fields, name: string): readonly unknown[] {
   const value = fields[name]
   if (Array.isArray(value)) return value
-  throw invalid(`'${name}' has to be a list`)
+  throw invalid(`'${name}' must be an array`)
 }
 
 export function invalid(message: string): ApiError {
@@ -52,7 +52,11 @@ export function topicOf(call: ApiCall): TopicImage {
   const name = call.param('topic')
   const topic = call.services.metadata.topic(name)
   if (topic !== undefined && call.sees('DESCRIBE', 'TOPIC', name)) return topic
-  throw new ApiError(404, 'UNKNOWN_TOPIC', `there is no topic ${name} that you may see`)
+  throw new ApiError(
+    404,
+    'UNKNOWN_TOPIC',
+    `topic ${name} does not exist, or you lack permission to describe it`,
+  )
 }
 
 /** For a change that was meant for a topic of this name that is gone. */
@@ -60,6 +64,6 @@ export function otherTopic(name: string): ApiError {
   return new ApiError(
     409,
     'OTHER_TOPIC',
-    `${name} was deleted, and what is there now is another topic`,
+    `topic ${name} was deleted and created again since this change`,
   )
 }

@@ -13,9 +13,16 @@ export async function onCoordinator(
   const name = call.param('group')
   const leader = metadata.partition(OFFSETS_TOPIC, groups.partitionOf(name))?.leader
   if (leader === nodeId) return await here()
-  if (leader === undefined) throw new ApiError(404, 'UNKNOWN_GROUP', 'there are no groups yet')
-  if (leader < 0) throw new ApiError(503, 'NO_COORDINATOR', `no node coordinates ${name} now`)
-  if (call.isFromPeer) throw new ApiError(409, 'MOVED', `${name} just moved: try again`)
+  if (leader === undefined) throw new ApiError(404, 'UNKNOWN_GROUP', `group ${name} does not exist`)
+  if (leader < 0)
+    throw new ApiError(503, 'NO_COORDINATOR', `group ${name} has no coordinator at the moment`)
+  if (call.isFromPeer)
+    throw new ApiError(
+      409,
+      'MOVED',
+      `the coordinator of group ${name} has just changed`,
+      'try again',
+    )
   const body = call.method === 'GET' ? undefined : await call.body()
   return json(await askNode(call, leader, { body }))
 }

@@ -201,14 +201,14 @@ async function checkNewest(call: ApiCall, offset: number, undo: Undo): Promise<v
   for await (const change of changesIn(call, '')) {
     const { id, isUndone, refusal, undoes = '-1', user, what } = change
     if (Number(id) <= offset) {
-      if (isUndone) throw new ApiError(409, 'UNDONE', 'this change was undone already')
+      if (isUndone) throw new ApiError(409, 'UNDONE', 'this change was already undone')
       return
     }
     // What was changed and changed back since is as this change has left it.
     if (isUndone || refusal !== null || change.undo === null || Number(undoes) >= offset) continue
     if (!thingsOf(change.undo).some(thing => things.has(thing))) continue
-    const message = `${user} has changed it again since: ${what}`
-    throw new ApiError(409, 'CHANGED_SINCE', message, 'undo that first')
+    const message = `${user} made a later change to the same thing: ${what}`
+    throw new ApiError(409, 'CHANGED_SINCE', message, 'undo the later change first')
   }
 }
 

@@ -56,14 +56,15 @@ export async function startRedrive(call: ApiCall, redrives: Redrives): Promise<H
   call.need('READ', 'TOPIC', topic)
   if (masksFor(call, topic).length > 0) {
     // It would send what it sees: the masks.
-    const message = `parts of the records are hidden from you: needs ALTER on topic ${topic}`
+    const message = `parts of these records are masked, so a redrive requires the ALTER permission on topic ${topic}`
     throw new ApiError(403, 'MASKED', message)
   }
   if (partitions === undefined)
-    throw new ApiError(404, 'UNKNOWN_TOPIC', `there is no topic ${topic}`)
+    throw new ApiError(404, 'UNKNOWN_TOPIC', `topic ${topic} does not exist`)
   const reasons = fields['reasons'] === undefined ? null : new Set(list(fields, 'reasons'))
   const rate = fields['rate'] === undefined ? 50 : wholeNumber(fields['rate'], 'rate')
-  if (rate < 1 || rate > MAX_RATE) throw invalid(`'rate' is 1 to ${MAX_RATE} a second`)
+  if (rate < 1 || rate > MAX_RATE)
+    throw invalid(`'rate' must be between 1 and ${MAX_RATE} records per second`)
   const limit =
     fields['limit'] === undefined ? Number.POSITIVE_INFINITY : wholeNumber(fields['limit'], 'limit')
   const planner = connect(call)
@@ -80,7 +81,9 @@ export async function startRedrive(call: ApiCall, redrives: Redrives): Promise<H
   if (chosen.length > 0) call.need('WRITE', 'TOPIC', topic)
   const effect: RedriveEffect = { total: chosen.length, topics: targets, sentBefore, tooOften }
   if (call.isDryRun) return json(effect)
-  call.note(`began to send ${chosen.length} dead letters of ${topic} back to ${targets.join(', ')}`)
+  call.note(
+    `started a redrive of ${chosen.length} dead-letter records from ${topic} to ${targets.join(', ')}`,
+  )
   const { services } = call
   const id = services.env.random.uuid()
   const redrive: RedriveProgress = {
@@ -119,7 +122,7 @@ function find(call: ApiCall, redrives: Redrives): RedriveProgress {
   throw new ApiError(
     404,
     'UNKNOWN_REDRIVE',
-    'this node does not know it: it ended long ago, or runs elsewhere',
+    'this broker does not know the redrive: it ended long ago or runs on another broker',
   )
 }
 

@@ -4,6 +4,7 @@
 import { committedOffsets, listGroups, type Services } from '@weir/broker/inspect'
 import { recordLag } from '@weir/client'
 import type { ApiCall } from '../call/api-call.ts'
+import { ApiError } from '../call/api-error.ts'
 import { type GroupMember, membersOf } from './group-members.ts'
 import { type Position, type PositionQuestion, positionsOf } from './positions.ts'
 
@@ -19,8 +20,9 @@ export interface PartitionLag {
   readonly lostRecords: number
   /** 0: caught up. */
   readonly behindMs: number
-  /** When the first unread record will be deleted; null: not for its age. */
+  /** The earliest time at which retention deletes an unread record; null if it deletes none. */
   readonly lossMs: number | null
+  readonly expiringRecords: number
   /** Reads it now; null: nobody. */
   readonly member: GroupMember | null
 }
@@ -68,11 +70,14 @@ export async function groupLags(call: ApiCall, name: string | null = null): Prom
         if (offset >= 0) add({ topic, partition, offset })
       }
     }
-    return { name: groupId, state, type, members: of, questions: [...offsets.values()] }
+    const questions = [...offsets.values()].sort((a, b) =>
+      a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,
+    )
+    return { name: groupId, state, type, members: of, questions }
   })
   const positions = await positionsOf(
     call,
-    drafts.flatMap(({ questions }) => questions),
+    drafts.flatMap(({ questions }) => questions.map(each => ({ ...each, wantsLoss: true }))),
   )
   let at = 0
   return drafts.map(({ questions, ...group }) => {
@@ -89,6 +94,14 @@ export async function groupLags(call: ApiCall, name: string | null = null): Prom
   })
 }
 
+/** Throws an ApiError if the group does not exist or the user may not see it. */
+export async function lagOfGroup(call: ApiCall, name: string): Promise<GroupLag> {
+  const [group] = await groupLags(call, name)
+  if (group !== undefined) return group
+  const message = `group ${name} does not exist, or you lack permission to describe it`
+  throw new ApiError(404, 'UNKNOWN_GROUP', message)
+}
+
 function readersOf(members: readonly GroupMember[]): Map<string, GroupMember> {
   const readers = new Map<string, GroupMember>()
   for (const member of members) {
@@ -102,7 +115,7 @@ function readersOf(members: readonly GroupMember[]): Map<string, GroupMember> {
 function lagOf(
   call: ApiCall,
   { topic, partition, offset }: PositionQuestion,
-  { start, end, timeMs, isDrained = false }: Position,
+  { start, end, timeMs, isDrained = false, loss }: Position,
   readers: ReadonlyMap<string, GroupMember>,
 ): PartitionLag {
   const records = isDrained ? 0 : recordLag(offset ?? start, end, start)
@@ -117,7 +130,10 @@ function lagOf(
     records,
     lostRecords: offset === null ? 0 : Math.max(0, start - offset),
     behindMs: isBehind ? Math.max(0, call.nowMs - timeMs) : 0,
-    lossMs: retentionMs === NO_RETENTION ? null : timeMs + retentionMs,
+    // A loss that is far away is not computed exactly: the age of the record gives a lower bound.
+    lossMs:
+      loss === undefined ? (retentionMs === NO_RETENTION ? null : timeMs + retentionMs) : loss.atMs,
+    expiringRecords: loss?.records ?? 0,
     member: readers.get(`${topic}/${partition}`) ?? null,
   }
 }

@@ -3,7 +3,7 @@
 // waits on this node until the last member has left.
 
 import { listGroups } from '@weir/broker/inspect'
-import { planOffset, type ResetTarget } from '@weir/client'
+import { planOffset, type ResetTarget, recordLag } from '@weir/client'
 import type { HttpResponse } from '@weir/core'
 import { offsetCommitApi, offsetDeleteApi } from '@weir/protocol'
 import { type ApiCall, json, throwKafkaError, type Undo } from '../call/api-call.ts'
@@ -19,12 +19,13 @@ import {
   wholeNumber,
 } from '../call/input.ts'
 import { onCoordinator } from '../call/on-coordinator.ts'
+import { plural } from '../call/words.ts'
 import { noteChange, unendedResetOf, type WaitingReset } from '../changes/changes.ts'
 import { findRecordIn } from '../records/record.ts'
 import { isoTime } from '../records/record-json.ts'
 import { bytesToRead, withSchemas } from '../records/with-schemas.ts'
 import type { MoveEffect, ShownRecord } from '../types.ts'
-import { type GroupLag, groupLags, type PartitionLag } from './group-lag.ts'
+import { type GroupLag, groupLags, lagOfGroup, type PartitionLag } from './group-lag.ts'
 import { positionsOf } from './positions.ts'
 
 interface WaitingMove {
@@ -62,15 +63,14 @@ export async function moveGroup(call: ApiCall, waits: WaitingMoves): Promise<Htt
     const name = call.param('group')
     call.need('READ', 'GROUP', name)
     const fields = await bodyOf(call)
-    const [group] = await groupLags(call, name)
-    if (group === undefined) throw new ApiError(404, 'UNKNOWN_GROUP', `there is no group ${name}`)
+    const group = await lagOfGroup(call, name)
     const moves = (await movesOf(call, group, fields)).filter(({ from, to }) => from !== to)
     const effect = await effectOf(call, group, moves)
     if (call.isDryRun) return json(effect)
     if (group.members.length > 0 && fields['whenEmpty'] === true) {
       const untilMs = call.nowMs + MAX_WAIT_MS
       const what = whatIs(name, effect)
-      const text = `asked to reset the ${what}; the reset waits until ${isoTime(untilMs)} for the members to leave, and a restart of node ${call.services.nodeId} cancels it`
+      const text = `requested to ${what}; the reset waits until ${isoTime(untilMs)} for the members to leave, and a restart of broker ${call.services.nodeId} cancels it`
       await noteWait(call, waits, { group: name, isWaiting: true }, text)
       waitForEnd(call.detached(), waits, name, { what, untilMs, moves, isCancelled: false })
       return json<MoveEffect>({ ...effect, isWaiting: true, untilMs }, 202)
@@ -80,14 +80,14 @@ export async function moveGroup(call: ApiCall, waits: WaitingMoves): Promise<Htt
       await commit(call, name, moves)
       return json<MoveEffect>({ ...effect, isWaiting: false })
     }
-    const message = `${group.members.length} members are connected, and would overwrite it`
-    const fix = 'stop them, or let the move wait for that'
+    const message = `group ${name} has ${plural(group.members.length, 'active member')}, and offsets can only be reset while it has none`
+    const fix = "stop the consumers, or set 'whenEmpty' to apply the reset when they have left"
     throw new ApiError(409, 'NON_EMPTY_GROUP', message, fix)
   })
 }
 
 function whatIs(name: string, { againRecords, skippedRecords }: MoveEffect): string {
-  return `offsets of group ${name}: ${againRecords} records again, ${skippedRecords} skipped`
+  return `reset the offsets of group ${name} (${plural(againRecords, 'record')} to consume again, ${plural(skippedRecords, 'record')} to skip)`
 }
 
 function undoOf({ services }: ApiCall, name: string, moves: readonly Move[]): Undo {
@@ -187,7 +187,7 @@ function targetOf(to: string, fields: Fields): ResetTarget {
     case 'time':
       return { kind: 'time', timestampMs: wholeNumber(fields['timeMs'], 'timeMs') }
     default:
-      throw invalid("'to' is time, start, end, by, offset or offsets")
+      throw invalid("'to' must be time, start, end, by, offset or offsets")
   }
 }
 
@@ -205,7 +205,11 @@ async function offsetsAt(
   }))
   return (await positionsOf(call, questions)).map(position => {
     if (position !== null) return position.offsetThen ?? -1
-    throw new ApiError(503, 'NO_LEADER', 'not every partition can be asked for its offsets now')
+    throw new ApiError(
+      503,
+      'NO_LEADER',
+      'the leader of a partition did not respond, so its offsets are unknown',
+    )
   })
 }
 
@@ -237,12 +241,12 @@ async function effectOf(
   let skippedRecords = 0
   let back = 0
   let first: Move | null = null
+  const known = new Map(group.partitions.map(each => [`${each.topic}/${each.partition}`, each]))
   for (const move of moves) {
-    const lag = group.partitions.find(
-      each => each.topic === move.topic && each.partition === move.partition,
-    )
+    const lag = known.get(`${move.topic}/${move.partition}`)
     const start = lag?.start ?? 0
-    const difference = (move.to ?? start) - (move.from ?? start)
+    // Records before the start offset are deleted already: they are neither skipped nor read again.
+    const difference = Math.max(start, move.to ?? start) - Math.max(start, move.from ?? start)
     if (difference < 0) {
       againRecords -= difference
       back++
@@ -251,7 +255,9 @@ async function effectOf(
   }
   return {
     partitions: moves.map(({ topic, partition, from, to }) => {
-      return { topic, partition, from: offsetText(from), to: offsetText(to) }
+      const ends = known.get(`${topic}/${partition}`)
+      const lag = ends === undefined ? null : recordLag(to ?? ends.start, ends.end, ends.start)
+      return { topic, partition, from: offsetText(from), to: offsetText(to), lag }
     }),
     againRecords,
     skippedRecords,

@@ -16,6 +16,13 @@ export interface PositionQuestion {
   readonly offset: number | null
   /** Wants `offsetThen`: the first offset that is not older. */
   readonly thenMs?: number
+  readonly wantsLoss?: boolean
+}
+
+/** The first deletion by retention that includes unread records, if nothing more is produced or consumed. */
+interface Loss {
+  readonly atMs: number
+  readonly records: number
 }
 
 export interface Position {
@@ -26,11 +33,16 @@ export interface Position {
   readonly offsetThen: number | null
   /** Only transaction markers and gaps lie between the offset and the end. */
   readonly isDrained?: boolean
+  /** Missing if the unread records are too young to expire soon, and from nodes of earlier versions. */
+  readonly loss?: Loss
 }
 
 /** Timestamps of records, which never change. */
 const MAX_KEPT = 20_000
 const NO_RECORD_LEFT = -2
+/** The time of a loss is computed exactly if it can be this near. */
+export const LOSS_HORIZON_MS = 24 * 3_600_000
+const LOSS_PRECISION_MS = 1_000
 
 /** In the order of the questions; null where no node answers for the partition. */
 export async function positionsOf(
@@ -70,9 +82,9 @@ export async function positionsHere(call: ApiCall): Promise<HttpResponse> {
 }
 
 async function positionIn(
-  { reading }: ApiCall,
+  { reading, nowMs }: ApiCall,
   partition: Partition,
-  { offset, thenMs }: PositionQuestion,
+  { offset, thenMs, wantsLoss = false }: PositionQuestion,
 ): Promise<Position> {
   const { log } = partition
   const end = await partition.consumerEndOffset()
@@ -80,10 +92,36 @@ async function positionIn(
   const at = Math.max(start, offset ?? start)
   const found =
     at >= end ? NO_RECORD_LEFT : await cachedTimestamp(reading.timestamps, partition, at)
-  const position = { start, end, timeMs: Math.max(-1, found), isDrained: found === NO_RECORD_LEFT }
+  const isDrained = found === NO_RECORD_LEFT
+  const loss = wantsLoss && !isDrained ? lossIn(partition, { at, end, timeMs: found }, nowMs) : null
+  const position = { start, end, timeMs: Math.max(-1, found), isDrained, ...(loss && { loss }) }
   if (thenMs === undefined) return { ...position, offsetThen: null }
   const then = await log.offsetForTimestamp(thenMs)
   return { ...position, offsetThen: then?.offset ?? end }
+}
+
+/** Asks the log's retention code, which deletes whole segments, at which time it first deletes offset `at`. */
+function lossIn(
+  { log, config }: Partition,
+  { at, end, timeMs }: { readonly at: number; readonly end: number; readonly timeMs: number },
+  nowMs: number,
+): Loss | null {
+  const { cleanupDelete, retentionMs } = config.log
+  if (!cleanupDelete) return null
+  const lostAt = (atMs: number) =>
+    Math.min(end, log.logStartOffset + log.previewRetention(atMs, config.log).offsets) - at
+  if (lostAt(nowMs) > 0) return { atMs: nowMs, records: lostAt(nowMs) }
+  if (timeMs + retentionMs > nowMs + LOSS_HORIZON_MS) return null
+  let safeMs = nowMs
+  let atMs = nowMs + LOSS_HORIZON_MS + LOSS_PRECISION_MS
+  // A newer record in the same segment keeps the old ones beyond the horizon.
+  if (lostAt(atMs) <= 0) return { atMs: atMs + 60_000, records: 0 }
+  while (atMs - safeMs > LOSS_PRECISION_MS) {
+    const middleMs = Math.round((safeMs + atMs) / 2)
+    if (lostAt(middleMs) > 0) atMs = middleMs
+    else safeMs = middleMs
+  }
+  return { atMs, records: lostAt(atMs) }
 }
 
 async function cachedTimestamp(

@@ -40,14 +40,23 @@ export class AccessCheck {
     const { headers, method } = request
     const isChange = method !== 'GET' && method !== 'HEAD'
     if (isChange && !(headers.get('content-type') ?? '').startsWith('application/json')) {
-      throw new ApiError(415, 'NOT_JSON', 'a change needs content-type: application/json')
+      throw new ApiError(
+        415,
+        'NOT_JSON',
+        'a request that changes something must have content-type: application/json',
+      )
     }
     const basic = basicCredentials(request)
     if (basic !== null) return await this.#scriptOf(request, basic)
     const session = this.sessions.find(cookieOf(request))
     if (session === null) return { ...NOBODY, isLoggedIn: false, session: null }
     if (isChange && headers.get('x-weir-csrf') !== session.csrfToken) {
-      throw new ApiError(403, 'CSRF', 'the header x-weir-csrf is missing or old', 'reload the page')
+      throw new ApiError(
+        403,
+        'CSRF',
+        'the header x-weir-csrf is missing or out of date',
+        'reload the page',
+      )
     }
     const { principal, id } = session
     const isCurrent = () => this.sessions.has(id)
@@ -62,7 +71,7 @@ export class AccessCheck {
     throw new ApiError(
       403,
       'NOT_ENCRYPTED',
-      'passwords and codes are not taken over HTTP without TLS from other machines',
+      'logins from other machines require TLS',
       'set weir.http.security.protocol=SSL, or weir.console.plain.login=true behind a proxy with TLS',
     )
   }
@@ -83,7 +92,8 @@ export class AccessCheck {
       return { ...NOBODY, isLoggedIn: true, session: null }
     }
     const known = await this.passwords.check(user, password)
-    if (known === null) throw new ApiError(401, 'WRONG_PASSWORD', 'wrong user or password')
+    if (known === null)
+      throw new ApiError(401, 'WRONG_PASSWORD', 'the user name or password is wrong')
     return { ...known, isLoggedIn: true, session: null }
   }
 }

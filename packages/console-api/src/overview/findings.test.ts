@@ -40,17 +40,17 @@ t.test('partitions with one cause are one finding, worst first, with the next st
   t.match(findingsOf(services, NOW_MS - 60_000), [
     {
       level: 'bad',
-      text: /^logs\/0 cannot be read or written: node 3 is stopped/,
-      fix: 'Start node 3.',
+      text: /^logs\/0 is offline: the latest records are only on broker 3/,
+      fix: 'Start broker 3.',
     },
     {
       level: 'bad',
-      text: /^payments\/0 refuses writes with acks=all/,
+      text: /^payments\/0 rejects writes with acks=all/,
       to: '/topics/payments?tab=partitions',
     },
     {
       level: 'warn',
-      text: /^2 partitions \(orders\) have fewer copies.*node 3 is stopped/,
+      text: /^2 partitions \(orders\) are under-replicated: broker 3 is offline/,
       sinceMs: NOW_MS - 60_000,
     },
   ])
@@ -58,7 +58,7 @@ t.test('partitions with one cause are one finding, worst first, with the next st
 
 t.test('min.insync.replicas is that of the topic, also on a node without a copy', async t => {
   const services = servicesWith([topic('relaxed', { isr: [1] })], [3])
-  t.match(findingsOf(services, NOW_MS - 60_000), [{ text: /^relaxed\/0 has fewer copies/ }])
+  t.match(findingsOf(services, NOW_MS - 60_000), [{ text: /^relaxed\/0 is under-replicated/ }])
 })
 
 t.test('a node that has just gone is no finding, and one that does not answer is', async t => {
@@ -67,7 +67,7 @@ t.test('a node that has just gone is no finding, and one that does not answer is
   const silent = [{ nodeId: 2, reason: 'no answer in 2 s' }]
   t.match(nodeFindings(services, silent, new Map()), [
     {
-      text: /^Node 2 takes part in the cluster but does not answer.*no answer in 2 s/,
+      text: /^Broker 2 is active in the cluster but does not respond.*no answer in 2 s/,
       to: '/nodes',
     },
   ])

@@ -51,26 +51,27 @@ function findingOf(
     sick.length === 1
       ? `${topic.name}/${first.partition.partitionIndex}`
       : `${sick.length} partitions (${topic.name}${new Set(sick.map(each => each.topic)).size > 1 ? ' and others' : ''})`
-  const names = ids.length === 0 ? 'their nodes' : nodeNames(ids)
+  const names = ids.length === 0 ? 'the brokers' : nodeNames(ids)
   const isStopped = ids.some(id => !metadata.isActive(id))
   const times = ids.flatMap(id => seenMs.get(id) ?? [])
   const sinceMs = isStopped && times.length > 0 ? Math.min(...times) : null
   const to = `/topics/${encodeURIComponent(topic.name)}?tab=partitions`
   const be = ids.length === 1 ? 'is' : 'are'
   if (health === 3) {
-    const text = `${where} cannot be read or written: ${names} ${be} stopped, with the newest records.`
+    const text = `${where} ${sick.length === 1 ? 'is' : 'are'} offline: the latest records are only on ${names}, which ${be} offline.`
     return { level: 'bad', text, sinceMs, fix: `Start ${names}.`, to, nodes: ids }
   }
   if (sinceMs !== null && nowMs - sinceMs < AWAY_MS) return null
-  const cause = isStopped ? `${names} ${be} stopped or cut off` : `${names} ${be} still catching up`
+  const cause = isStopped ? `${names} ${be} offline` : `${names} ${be} still catching up`
   const base = { sinceMs, to, nodes: ids }
-  const fix = isStopped ? `Start ${names}.` : 'Wait; if it stays so, look at the disk of that node.'
+  const fix = isStopped
+    ? `Start ${names}.`
+    : "Wait, and check the broker's disk if it does not catch up."
   if (health === 2) {
-    const text = `${where} refuse${sick.length === 1 ? 's' : ''} writes with acks=all for want of copies: ${cause}.`
+    const text = `${where} reject${sick.length === 1 ? 's' : ''} writes with acks=all, because the ISR is below min.insync.replicas: ${cause}.`
     return { ...base, level: 'bad', text, fix }
   }
-  const has = sick.length === 1 ? 'has' : 'have'
-  const text = `${where} ${has} fewer copies than asked for: ${cause}.`
+  const text = `${where} ${sick.length === 1 ? 'is' : 'are'} under-replicated: ${cause}.`
   return { ...base, level: 'warn', text, fix }
 }
 
@@ -93,9 +94,9 @@ export function nodeFindings(
   return silent.map(({ nodeId, reason }) => {
     const isActive = metadata.isActive(nodeId)
     const text = isActive
-      ? `Node ${nodeId} takes part in the cluster but does not answer this one: ${reason}.`
-      : `Node ${nodeId} is away: it is stopped, or does not reach the controller.`
-    const fix = isActive ? 'Look at its log and at the network.' : `Start node ${nodeId}.`
+      ? `Broker ${nodeId} is active in the cluster but does not respond to this broker: ${reason}.`
+      : `Broker ${nodeId} is offline: it is stopped or cannot reach the controller.`
+    const fix = isActive ? 'Check its log and the network.' : `Start broker ${nodeId}.`
     return { level: 'bad', text, sinceMs: seenMs.get(nodeId) ?? null, fix, to: '/nodes' }
   })
 }
@@ -108,15 +109,15 @@ export function diskFindings(parts: readonly NodePart[]): Finding[] {
   return parts.flatMap(({ nodeId, disks }) =>
     disks.flatMap((disk): Finding | [] => {
       const { path, isOnline, failure, freeBytes, totalBytes } = disk
-      const where = `${path} on node ${nodeId}`
+      const where = `${path} on broker ${nodeId}`
       const base = { sinceMs: null, to: '/nodes' }
       if (!isOnline) {
-        const text = `The data directory ${where} is out of use: ${failure ?? 'it has failed'}.`
+        const text = `The log directory ${where} is offline: ${failure ?? 'it has failed'}.`
         return {
           ...base,
           level: 'bad',
           text,
-          fix: 'Mend or replace the disk, then restart the node.',
+          fix: 'Repair or replace the disk, then restart the broker.',
         }
       }
       const days = daysLeft(disk)
@@ -131,7 +132,7 @@ export function diskFindings(parts: readonly NodePart[]): Finding[] {
       return {
         ...base,
         level: 'warn',
-        text: `The disk of ${where} is full ${when} at today's pace.`,
+        text: `The disk of ${where} will be full ${when} at the current rate of growth.`,
         fix,
       }
     }),
@@ -153,9 +154,9 @@ export function clientFindings(clients: readonly Client[], nowMs: number): Findi
     .slice(0, MAX_CLIENTS)
     .map(({ name, clientId, count, topic, message, firstMs }) => ({
       level: 'warn',
-      text: `Client ${name} was refused ${count} times${topic === null ? '' : ` on ${topic}`}: ${message.replace(/\.$/, '')}.`,
+      text: `Client ${name} received ${count} errors${topic === null ? '' : ` on ${topic}`}: ${message.replace(/\.$/, '')}.`,
       sinceMs: firstMs,
-      fix: 'Look at what it sends, or at the settings of the topic.',
+      fix: 'Check what the client sends, and the configuration of the topic.',
       to: `/clients?q=${encodeURIComponent(clientId)}`,
     }))
 }
@@ -170,12 +171,15 @@ export function loadFindings(parts: readonly NodePart[]): Finding[] {
     if (hottest === undefined || others.length < 2) return []
     const mean = others.reduce((sum, { bytes }) => sum + bytes, 0) / others.length
     if (hottest.bytes < HOT_FACTOR * Math.max(1, mean)) return []
-    const times = mean < 1 ? 'nearly all' : `${Math.round(hottest.bytes / mean)} times`
+    const share =
+      mean < 1
+        ? "nearly all of the topic's traffic"
+        : `${Math.round(hottest.bytes / mean)} times the traffic of the other partitions`
     return {
       level: 'warn',
-      text: `${topic}/${hottest.partition} gets ${times} the load of the other partitions.`,
+      text: `${topic}/${hottest.partition} receives ${share}.`,
       sinceMs: null,
-      fix: 'Most records have the same key, or few do: choose a key with more values.',
+      fix: 'A few keys probably account for most records. Choose a key with more distinct values.',
       to: `/topics/${encodeURIComponent(topic)}?tab=partitions`,
     }
   })

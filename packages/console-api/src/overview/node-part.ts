@@ -4,6 +4,7 @@ import type { Services } from '@weir/broker/inspect'
 import type { ApiCall } from '../call/api-call.ts'
 import type { Rates } from '../topics/rates.ts'
 import type { Disk, NodeFigures, Traffic } from '../types.ts'
+import type { NodeHistory } from './node-history.ts'
 import type { Counts, HotPartition, Survey } from './survey.ts'
 
 export interface NodePart extends NodeFigures, Counts {
@@ -11,6 +12,7 @@ export interface NodePart extends NodeFigures, Counts {
   readonly loads: readonly HotPartition[]
 }
 
+const RECENT_MS = 15_000
 const NO_TRAFFIC: Traffic = { bytesInPerSecond: 0, bytesOutPerSecond: 0 }
 
 /** The sources of a node's figures. */
@@ -18,14 +20,17 @@ export interface NodeSources {
   readonly version: string
   readonly rates: Rates
   readonly survey: Survey
+  readonly history: NodeHistory
 }
 
 export async function nodePart(
   { services }: ApiCall,
-  { version, rates, survey }: NodeSources,
+  { version, rates, survey, history }: NodeSources,
 ): Promise<NodePart> {
   const { nodeId, servers } = services
-  const traffic = rates.traffic()
+  // The first request has no earlier one to compare with, and takes the node's last sample.
+  const traffic = rates.traffic() ?? lastSample(history)
+  const counts = await survey.counts()
   const { growthBytesPerDay, loads } = await survey.trends()
   return {
     nodeId,
@@ -33,10 +38,35 @@ export async function nodePart(
     isMeasured: traffic !== null,
     ...(traffic ?? NO_TRAFFIC),
     connections: servers.all.reduce((sum, each) => sum + each.connectionCount, 0),
-    ...(await survey.counts()),
+    ...counts,
+    lastSeenMs: lastContacts(services, history, counts.lastSeenMs),
     disks: await disksOf(services, growthBytesPerDay),
     loads,
   }
+}
+
+function lastSample(history: NodeHistory): Traffic | null {
+  const point = history.throughput(RECENT_MS).at(-1)
+  return point === undefined ? null : { bytesInPerSecond: point[1], bytesOutPerSecond: point[2] }
+}
+
+/**
+ * The latest sign of life of each broker that this node knows. Followers of idle partitions do not fetch them, so
+ * the metadata quorum counts, too. A broker that is active has sent a heartbeat within the session timeout.
+ */
+function lastContacts(
+  { quorum, settings }: Services,
+  history: NodeHistory,
+  fetchedMs: Counts['lastSeenMs'],
+): Record<number, number> {
+  const seenMs = { ...fetchedMs }
+  const note = (id: number, timeMs: number) => {
+    if (timeMs > (seenMs[id] ?? 0)) seenMs[id] = timeMs
+  }
+  for (const { nodeId, lastFetchMs } of quorum().status().replicas) note(nodeId, lastFetchMs)
+  const sessionMs = settings.get('broker.session.timeout.ms')
+  for (const [id, activeMs] of history.lastActiveMs) note(id, activeMs - sessionMs)
+  return seenMs
 }
 
 async function disksOf(

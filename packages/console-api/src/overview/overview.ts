@@ -1,14 +1,16 @@
-// GET overview: what needs somebody, worst first, and a few numbers. GET nodes: each node with its disks.
+// GET overview: the problems that need attention, worst first, and the cluster's main figures.
 
+import { isInternalTopic } from '@weir/controller'
 import type { HttpResponse } from '@weir/core'
 import { CLUSTER_NAME } from '@weir/security'
-import { type ApiCall, json } from '../call/api-call.ts'
+import { type ApiCall, CHANGES_TOPIC, json } from '../call/api-call.ts'
 import { gather } from '../call/gather.ts'
 import { type GroupLag, groupLags } from '../groups/group-lag.ts'
-import { paceOf, rowOf, statusOf } from '../groups/groups.ts'
+import { rowOf } from '../groups/groups.ts'
+import { paceOf, statusOf } from '../groups/pace.ts'
 import type { TopicFactsCache } from '../topics/topic-facts.ts'
 import { visibleTopics } from '../topics/topics.ts'
-import type { Client, ClusterNodes, Finding, GroupRow, Overview, Pace } from '../types.ts'
+import type { BusyTopic, Client, Finding, GroupRow, Overview, Pace } from '../types.ts'
 import { clientsHere } from './clients.ts'
 import {
   clientFindings,
@@ -18,29 +20,24 @@ import {
   nodeFindings,
   partitionFindings,
 } from './findings.ts'
+import { groupFindings, mayNeedAttention, type SlowGroup } from './group-findings.ts'
 import { type NodePart, type NodeSources, nodePart } from './node-part.ts'
+import { nodesOf } from './nodes.ts'
 
-const MINUTE_MS = 60_000
-const HOUR_MS = 60 * MINUTE_MS
-/** The pace of a group is only computed if it is behind by more than this. */
-const BEHIND_MS = 5 * MINUTE_MS
 const MAX_PACES = 20
 const PACE_KEPT_MS = 20_000
 const MAX_KEPT_PACES = 100
-const MAX_GROUP_FINDINGS = 5
-/** Loss that is further away is no news yet. */
-const LOSS_AHEAD_MS = 6 * HOUR_MS
-
-interface SlowGroup extends GroupRow {
-  readonly status: string
-  readonly caughtUpMs: number | null
-}
+/** The length of the lists of topics and groups. */
+const TOP = 5
 
 interface Part extends NodePart {
   readonly groups: number
   readonly slow: readonly SlowGroup[]
-  /** Those with errors. */
+  /** The clients that received errors. */
   readonly clients: readonly Client[]
+  /** Nodes of earlier versions leave these two out. */
+  readonly lagging?: readonly GroupRow[]
+  readonly busy?: readonly BusyTopic[] | null
 }
 
 export interface OverviewState extends NodeSources {
@@ -54,7 +51,10 @@ export async function overview(call: ApiCall, state: OverviewState): Promise<Htt
     const groups = await groupLags(call)
     const clients = clientsHere(call).filter(({ errors }) => errors.length > 0)
     const slow = await slowGroups(call, state, groups)
-    return { ...(await nodePart(call, state)), groups: groups.length, slow, clients }
+    const lagging = mostLagging(groups.filter(({ type }) => type !== 'share').map(rowOf))
+    const busy =
+      state.history.topics()?.filter(({ name }) => call.sees('DESCRIBE', 'TOPIC', name)) ?? null
+    return { ...(await nodePart(call, state)), groups: groups.length, slow, clients, lagging, busy }
   })
   if (call.isFromPeer) return json(parts[0])
   const { services } = call
@@ -88,10 +88,15 @@ export async function overview(call: ApiCall, state: OverviewState): Promise<Htt
   ]
   const sum = (value: (part: Part) => number) =>
     parts.reduce((total, part) => total + value(part), 0)
+  const topics = visibleTopics(call, state.topicFacts)
+  const unhealthy = state.survey.sick.filter(({ topic }) =>
+    call.sees('DESCRIBE', 'TOPIC', topic.name),
+  )
+  const offlinePartitions = unhealthy.filter(({ partition }) => partition.leader < 0).length
   return json<Overview>({
     findings: findings.toSorted((a, b) => Number(a.level === 'warn') - Number(b.level === 'warn')),
     nodes: services.metadata.brokers.size,
-    topics: visibleTopics(call, state.topicFacts).name.length,
+    topics: topics.name.length,
     groups: sum(part => part.groups),
     connections: sum(part => part.connections),
     isMeasured: parts.every(part => part.isMeasured),
@@ -102,7 +107,36 @@ export async function overview(call: ApiCall, state: OverviewState): Promise<Htt
       : [],
     silent,
     nowMs: call.nowMs,
+    partitions: topics.partitions.reduce((total, count) => total + count, 0),
+    underReplicatedPartitions: unhealthy.length - offlinePartitions,
+    offlinePartitions,
+    busiestTopics: busiest(parts),
+    laggingGroups: mostLagging(parts.flatMap(({ lagging = [] }) => lagging)),
+    brokers: seesNodes ? nodesOf(call, state, { parts, silent }) : [],
   })
+}
+
+function mostLagging(rows: readonly GroupRow[]): GroupRow[] {
+  return rows.toSorted((a, b) => b.records - a.records || (a.name < b.name ? -1 : 1)).slice(0, TOP)
+}
+
+function busiest(parts: readonly Part[]): BusyTopic[] | null {
+  if (parts.some(({ busy }) => busy === null)) return null
+  const sums = new Map<string, BusyTopic>()
+  for (const { name, bytesInPerSecond, bytesOutPerSecond } of parts.flatMap(
+    ({ busy }) => busy ?? [],
+  )) {
+    // Internal topics are left out, as in the list of topics.
+    if (isInternalTopic(name) || name === CHANGES_TOPIC) continue
+    const sum = sums.get(name)
+    sums.set(name, {
+      name,
+      bytesInPerSecond: bytesInPerSecond + (sum?.bytesInPerSecond ?? 0),
+      bytesOutPerSecond: bytesOutPerSecond + (sum?.bytesOutPerSecond ?? 0),
+    })
+  }
+  const load = (topic: BusyTopic) => topic.bytesInPerSecond + topic.bytesOutPerSecond
+  return [...sums.values()].sort((a, b) => load(b) - load(a)).slice(0, TOP)
 }
 
 /** A finding speaks of the topic that it leads to. */
@@ -118,13 +152,18 @@ async function slowGroups(
 ): Promise<SlowGroup[]> {
   const behind = groups
     .map(group => ({ group, row: rowOf(group) }))
-    .filter(({ row }) => row.behindMs > BEHIND_MS || row.lostRecords > 0)
+    .filter(({ row }) => mayNeedAttention(row, call.nowMs))
     .sort((a, b) => b.row.lostRecords - a.row.lostRecords || b.row.behindMs - a.row.behindMs)
     .slice(0, MAX_PACES)
   return await Promise.all(
     behind.map(async ({ group, row }) => {
       const pace = await recentPaceOf(call, state, group)
-      return { ...row, status: statusOf(row, pace), caughtUpMs: pace.caughtUpMs }
+      return {
+        ...row,
+        status: statusOf(row, pace),
+        caughtUpMs: pace.caughtUpMs,
+        lastCommitMs: pace.lastCommitMs,
+      }
     }),
   )
 }
@@ -143,100 +182,4 @@ async function recentPaceOf(
   const [oldest] = paces.keys()
   if (oldest !== undefined && paces.size > MAX_KEPT_PACES) paces.delete(oldest)
   return pace
-}
-
-function groupFindings(groups: readonly SlowGroup[], nowMs: number): Finding[] {
-  const findings = groups
-    .toSorted((a, b) => b.lostRecords - a.lostRecords)
-    .flatMap(group => groupFinding(group, nowMs) ?? [])
-  const more = findings.length - MAX_GROUP_FINDINGS
-  if (more <= 0) return findings
-  return [
-    ...findings.slice(0, MAX_GROUP_FINDINGS),
-    {
-      level: 'warn',
-      text: `${more} more ${more === 1 ? 'group is' : 'groups are'} far behind or losing records.`,
-      sinceMs: null,
-      fix: 'Look at the list of groups.',
-      to: '/groups',
-    },
-  ]
-}
-
-function groupFinding(group: SlowGroup, nowMs: number): Finding | null {
-  const { name, members, lossMs, lostRecords, behindMs, status, caughtUpMs, topics } = group
-  const to = `/groups/${encodeURIComponent(name)}`
-  const sinceMs = Math.round(nowMs - behindMs)
-  const what = topics.length === 1 ? (topics[0] ?? '') : `${topics.length} topics`
-  const fix =
-    members === 0 ? 'Start a member, or delete the group.' : 'Add members, or keep records longer.'
-  if (lostRecords > 0) {
-    // The loss may be in only some of several topics.
-    const where = topics.length === 1 ? ` of ${what}` : ''
-    const text = `Group ${name} has lost ${lostRecords} records${where}: they were deleted before it read them.`
-    return { level: 'bad', text, sinceMs: null, fix, to }
-  }
-  const catchesUp = caughtUpMs !== null && (lossMs === null || caughtUpMs < lossMs)
-  if (lossMs !== null && lossMs - nowMs < LOSS_AHEAD_MS && !catchesUp) {
-    const hours = (lossMs - nowMs) / HOUR_MS
-    const when = hours < 1 ? 'within the hour' : `in about ${Math.round(hours)} h`
-    const text = `Group ${name} loses records ${when}: it is ${lengthOf(behindMs)} behind on ${what}.`
-    return { level: 'bad', text, sinceMs, fix, to }
-  }
-  if (status === 'stalled') {
-    const text = `Group ${name} stands still: ${members} members are connected, and nothing was committed in 5 minutes.`
-    return {
-      level: 'bad',
-      text,
-      sinceMs,
-      fix: 'Look at the log of its members, or restart them.',
-      to,
-    }
-  }
-  if (members === 0 && behindMs > HOUR_MS) {
-    const text = `Group ${name} has no members and is ${lengthOf(behindMs)} behind on ${what}.`
-    return { level: 'warn', text, sinceMs, fix, to }
-  }
-  if (status === 'falling behind') {
-    const text = `Group ${name} falls behind on ${what}: it is ${lengthOf(behindMs)} behind and reads less than comes in.`
-    return { level: 'warn', text, sinceMs, fix: 'Add members, up to one a partition.', to }
-  }
-  return null
-}
-
-function lengthOf(ms: number): string {
-  return ms < 2 * HOUR_MS ? `${Math.round(ms / MINUTE_MS)} min` : `${Math.round(ms / HOUR_MS)} h`
-}
-
-export async function listNodes(call: ApiCall, state: NodeSources): Promise<HttpResponse> {
-  call.need('DESCRIBE', 'CLUSTER', CLUSTER_NAME)
-  const { parts, silent } = await gather(call, () => nodePart(call, state))
-  if (call.isFromPeer) return json(parts[0])
-  const { metadata, quorum } = call.services
-  const { leaderId, membership } = quorum().status()
-  const seenMs = lastSeen(parts)
-  const nodes = [...metadata.brokers.values()]
-    .sort((a, b) => a.brokerId - b.brokerId)
-    .map(({ brokerId, endpoints, rack }) => {
-      const {
-        lastSeenMs: _,
-        loads: __,
-        ...part
-      } = parts.find(each => each.nodeId === brokerId) ?? {
-        lastSeenMs: null,
-        loads: null,
-      }
-      return {
-        nodeId: brokerId,
-        address: endpoints[0] === undefined ? '' : `${endpoints[0].host}:${endpoints[0].port}`,
-        rack,
-        isActive: metadata.isActive(brokerId),
-        isController: membership.voters.includes(brokerId),
-        isLeader: leaderId === brokerId,
-        silent: silent.find(each => each.nodeId === brokerId)?.reason ?? null,
-        lastSeenMs: seenMs.get(brokerId) ?? null,
-        ...part,
-      }
-    })
-  return json<ClusterNodes>({ nodes })
 }

@@ -66,6 +66,18 @@ export class Survey {
     return this.#sick.partitions
   }
 
+  /** The replicas that the metadata assigns to a broker, for a broker that cannot be asked. */
+  assignedTo(brokerId: number): Pick<Counts, 'partitions' | 'ledPartitions'> {
+    const counts = { partitions: 0, ledPartitions: 0 }
+    for (const topic of this.#services.metadata.topics) {
+      for (const { replicas, leader } of topic.partitions) {
+        if (replicas.includes(brokerId)) counts.partitions++
+        if (leader === brokerId) counts.ledPartitions++
+      }
+    }
+    return counts
+  }
+
   async #count(): Promise<Counts> {
     const { clock } = this.#services.env
     const wallAheadMs = clock.nowMs() - clock.monotonicMs()

@@ -125,7 +125,7 @@ async function queueOf(call: ApiCall): Promise<QueuePlace[]> {
   const group = call.param('group')
   const places = await queuesHere(call, group)
   if (places.length > 0) return places
-  const message = `there is no share group ${group} with a topic that you may read`
+  const message = `share group ${group} does not exist, or you lack permission to read its topics`
   throw new ApiError(404, 'UNKNOWN_QUEUE', message)
 }
 
@@ -201,7 +201,7 @@ function pauseIn(fields: Fields) {
   }
   const paused = [...new Set(list(fields, 'paused'))].map(tenantIn)
   return paused.length === 0
-    ? { what: 'paused nobody', configOperation: DELETE, value: null }
+    ? { what: 'resumed all tenants', configOperation: DELETE, value: null }
     : {
         what: `paused ${paused.map(wordOf).join(', ')}`,
         configOperation: SET,
@@ -214,5 +214,5 @@ const wordOf = (tenant: string) => (tenant === '*' ? 'all' : tenant)
 function tenantIn(name: unknown): string {
   if (typeof name === 'string' && /^[^,\s]([^,]*[^,\s])?$/.test(name)) return name
   const given = JSON.stringify(name)
-  throw invalid(`what is paused has names of tenants without commas, or *: not ${given}`)
+  throw invalid(`a tenant to pause must be * or a name without commas, not ${given}`)
 }

@@ -47,7 +47,7 @@ t.test('an export without the records of a partition does not look like a whole 
   const services = { ...elsewhere, metadata, peers }
   const call = { ...asked, services, query, param: () => 'orders', user: { principal: {} } }
   const ask = () => findRecords(call as unknown as ApiCall)
-  await t.rejects(ask(), { status: 503, message: /no node with the records of orders\/0 runs/ })
+  await t.rejects(ask(), { status: 503, message: /orders\/0 has no leader/ })
   leader = 2
   const { body } = await ask()
   const read = async () => {

@@ -48,8 +48,13 @@ export async function findRecord(call: ApiCall, maxValueBytes: number): Promise<
   if (partitions[partition] === undefined) throw invalid(`${name} has no partition ${partition}`)
   const record = await findRecordIn(call, { topic: name, partition, offset }, maxValueBytes)
   if (record !== null) return record
-  const why = 'it was deleted, compacted away, or is the end of a transaction'
-  throw new ApiError(404, 'NO_RECORD', `${name}/${partition} has no record ${offset}: ${why}`)
+  const why =
+    'the record was deleted or compacted, the offset is a transaction marker, or it is not written yet'
+  throw new ApiError(
+    404,
+    'NO_RECORD',
+    `${name}/${partition} has no record at offset ${offset}: ${why}`,
+  )
 }
 
 /** Null if there is none at the offset. The caller has checked the rights. */

@@ -1,15 +1,16 @@
 // GET topics/T/records: the newest records, or those that match `where`, as a stream of JSON lines:
 // {"hits":[…]}, {"progress":{…}}, both with the place to go on from, and {"end":{…}} last. With format=jsonl or csv
-// it is an export.
+// it is an export. With order=oldest it reads forward: from the start, from `offset`, or from the time `from`.
 
 import { type HttpResponse, ownTurn } from '@weir/core'
-import { FilterError, parseFilter } from '@weir/filter'
+import { type Filter, FilterError, parseFilter } from '@weir/filter'
 import { type ApiCall, json } from '../call/api-call.ts'
 import { ApiError } from '../call/api-error.ts'
 import { bodyOf, invalid, queryNumber, topicOf, wholeNumber } from '../call/input.ts'
-import type { SearchLine, ShownRecord } from '../types.ts'
+import type { SearchLine, SearchTerms, ShownRecord } from '../types.ts'
 import { CSV_HEAD, checkWhole, csvLine, jsonLine, maxExportedBytes } from './record-json.ts'
-import { type SearchOptions, type SearchPiece, searchRecords } from './record-search.ts'
+import { type SearchPiece, searchRecords } from './record-search.ts'
+import type { SearchOptions } from './search-lane.ts'
 import { copyHere, type SliceRequest, searchSlice } from './search-slice.ts'
 import { bytesToRead, withSchemas } from './with-schemas.ts'
 
@@ -30,10 +31,15 @@ export async function findRecords(call: ApiCall): Promise<HttpResponse> {
   call.need('READ', 'TOPIC', name)
   const format = call.query.get('format')
   if (format !== undefined && format !== 'jsonl' && format !== 'csv') {
-    throw invalid("'format' is jsonl or csv")
+    throw invalid("'format' must be jsonl or csv")
   }
   const filter = call.query.get('where') ?? ''
-  checkFilter(filter)
+  const terms = termsOf(parsedFilter(filter))
+  const order = call.query.get('order') ?? 'newest'
+  if (order !== 'newest' && order !== 'oldest') throw invalid("'order' must be newest or oldest")
+  const offset = queryNumber(call, 'offset')
+  const starts =
+    offset === null ? [] : partitions.map(each => [each.partitionIndex, offset] as const)
   const partition = queryNumber(call, 'partition')
   if (partition !== null && partitions[partition] === undefined) {
     throw new ApiError(404, 'UNKNOWN_PARTITION', `${name} has no partition ${partition}`)
@@ -47,7 +53,8 @@ export async function findRecords(call: ApiCall): Promise<HttpResponse> {
     fromMs: queryNumber(call, 'from'),
     beforeMs: queryNumber(call, 'to'),
     before: offsetsIn(call.query.get('before')),
-    after: offsetsIn(call.query.get('after')),
+    after: new Map([...starts, ...offsetsIn(call.query.get('after'))]),
+    isForward: order === 'oldest',
     limit: Math.max(1, Math.min(queryNumber(call, 'limit') ?? preset, maxLimit)),
     maxValueBytes:
       format === undefined ? bytesToRead(call, SHOWN_BYTES) : maxExportedBytes(call.services.env),
@@ -55,7 +62,11 @@ export async function findRecords(call: ApiCall): Promise<HttpResponse> {
   if (format !== undefined) checkReadable(call, options)
   const pieces = inTurn(call, options)
   if (format === undefined) {
-    return { status: 200, contentType: 'application/x-ndjson', body: asLines(call, name, pieces) }
+    return {
+      status: 200,
+      contentType: 'application/x-ndjson',
+      body: asLines(call, name, pieces, filter === '' ? {} : { terms }),
+    }
   }
   const { contentType, head } = EXPORTS[format]
   return {
@@ -106,8 +117,13 @@ function checkReadable({ services }: ApiCall, { topic, partitions }: SearchOptio
     (services.metadata.partition(topic, partition)?.leader ?? -1) >= 0
   const missing = partitions.filter(partition => !isReadable(partition))
   if (missing.length === 0) return
-  const message = `no node with the records of ${topic}/${missing.join(', ')} runs`
-  throw new ApiError(503, 'NO_LEADER', message, 'start it, or export one of the other partitions')
+  const message = `the export would be incomplete, because ${topic}/${missing.join(', ')} has no leader`
+  throw new ApiError(
+    503,
+    'NO_LEADER',
+    message,
+    'start the broker that has the partition, or export the other partitions one by one',
+  )
 }
 
 /** A search that has to look into the log waits until no more than one other runs. */
@@ -129,20 +145,34 @@ async function* asLines(
   call: ApiCall,
   topic: string,
   pieces: AsyncIterable<SearchPiece>,
+  withHits: Pick<SearchLine, 'terms'>,
 ): AsyncGenerator<string> {
   for await (const piece of pieces) {
     const { kind, ...content } = piece
     const shown: SearchLine =
       piece.kind === 'hits'
-        ? { ...content, hits: await withSchemas(call, topic, piece.hits, SHOWN_BYTES) }
+        ? { ...content, ...withHits, hits: await withSchemas(call, topic, piece.hits, SHOWN_BYTES) }
         : content
     yield `${JSON.stringify(shown)}\n`
   }
 }
 
-function checkFilter(filter: string): void {
+/** The strings that make a record match. Negations and comparisons have none. */
+function termsOf(filter: Filter): SearchTerms {
+  const terms: Record<keyof SearchTerms, string[]> = { key: [], value: [], header: [] }
+  const visit = (part: Filter): void => {
+    if (part.kind === 'and' || part.kind === 'or') part.parts.forEach(visit)
+    else if (part.kind === 'text') for (const list of Object.values(terms)) list.push(part.text)
+    else if (part.kind === 'field' && ['=', '~'].includes(part.operator))
+      terms[part.of].push(part.text)
+  }
+  visit(filter)
+  return terms
+}
+
+function parsedFilter(filter: string): Filter {
   try {
-    parseFilter(filter)
+    return parseFilter(filter)
   } catch (error) {
     if (!(error instanceof FilterError)) throw error
     throw new ApiError(400, 'INVALID_FILTER', error.message)

@@ -19,7 +19,7 @@ const SHOWN_BYTES = 1_000
 
 export async function searchAll(call: ApiCall): Promise<HttpResponse> {
   const text = (call.query.get('q') ?? '').trim()
-  if (text === '') throw invalid("'q' is the text to look for")
+  if (text === '') throw invalid("'q' must be the text to search for")
   const { services, reading, signal } = call
   const fromMs = call.nowMs - HOUR_MS
   const topics = [...services.metadata.topics]

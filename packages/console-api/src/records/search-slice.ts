@@ -45,6 +45,8 @@ export interface Slice {
   readonly leftBytes: number
   /** How far back the search is; -1: the records have no time. */
   readonly timeMs: number
+  /** The mean size per offset, in a slice that searched nothing. Nodes of earlier versions leave it out. */
+  readonly offsetBytes?: number
 }
 
 /** Decompressed size of one batch at most; larger ones count as damaged. */
@@ -81,7 +83,11 @@ export async function searchSlice(call: ApiCall, request: SliceRequest): Promise
   const { topic, partition: partitionIndex, filter, beforeMs, maxHits, maxValueBytes } = request
   const partition = copyHere(services, topic, partitionIndex)
   if (partition === null) {
-    throw new ApiError(409, 'NOT_HERE', `${topic}/${partitionIndex} is not on this node`)
+    throw new ApiError(
+      409,
+      'NOT_HERE',
+      `${topic}/${partitionIndex} has no in-sync replica on this broker`,
+    )
   }
   const { log, highWatermark } = partition
   const beforeOffset = Math.min(request.beforeOffset ?? highWatermark, highWatermark)
@@ -91,8 +97,15 @@ export async function searchSlice(call: ApiCall, request: SliceRequest): Promise
   )
   const window =
     beforeOffset <= fromOffset ? null : await log.windowBefore(beforeOffset, request.maxBytes)
+  const count = Math.max(1, log.logEndOffset - log.logStartOffset)
   if (window === null) {
-    const none = { hits: [], searchedBytes: 0, leftBytes: 0, timeMs: -1 }
+    const none = {
+      hits: [],
+      searchedBytes: 0,
+      leftBytes: 0,
+      timeMs: -1,
+      offsetBytes: log.sizeInBytes / count,
+    }
     return { ...none, fromOffset, endOffset: highWatermark, beforeOffset: fromOffset }
   }
   const input: SearchInput = {
@@ -115,7 +128,6 @@ export async function searchSlice(call: ApiCall, request: SliceRequest): Promise
   // A window that could not be read, or without a batch before the offset, must not be tried for ever.
   const next = Math.min(found.searchedFrom, beforeOffset - 1)
   const left = Math.max(0, next - fromOffset)
-  const count = Math.max(1, log.logEndOffset - log.logStartOffset)
   return {
     hits: found.hits.map((hit: FoundRecord) => shownRecord(partitionIndex, hit)),
     fromOffset,

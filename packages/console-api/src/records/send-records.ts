@@ -35,7 +35,7 @@ export async function sendRecords(call: ApiCall): Promise<HttpResponse> {
   call.need('WRITE', 'TOPIC', name)
   const given = list(await bodyOf(call), 'records').map(each => fieldsOf(each, 'a record'))
   if (given.length === 0 || given.length > MAX_RECORDS) {
-    throw invalid(`'records' has 1 to ${MAX_RECORDS} records`)
+    throw invalid(`'records' must have 1 to ${MAX_RECORDS} records`)
   }
   // All or none: every record is checked before the first partition is sent to.
   const byPartition = new Map<number, Outgoing>()
@@ -89,7 +89,13 @@ async function sendBuilt(
   const { metadata, nodeId } = call.services
   const leader = leaderOf(call, topic, partition)
   if (leader !== nodeId) {
-    if (call.isFromPeer) throw new ApiError(409, 'MOVED', `${topic}/${partition} just moved: again`)
+    if (call.isFromPeer)
+      throw new ApiError(
+        409,
+        'MOVED',
+        `the leader of ${topic}/${partition} has just changed`,
+        'try again',
+      )
     const body = { records: records.map(record => ({ ...record, partition })) }
     const path = `topics/${encodeURIComponent(topic)}/records`
     const question = { method: 'POST', path, body }
@@ -116,7 +122,7 @@ function partitionOf(call: ApiCall, record: Fields, count: number): number {
   if (record['partition'] !== undefined && record['partition'] !== null) {
     const partition = wholeNumber(record['partition'], 'partition')
     if (partition >= 0 && partition < count) return partition
-    throw invalid(`there are partitions 0 to ${count - 1}, not ${partition}`)
+    throw invalid(`the partition must be between 0 and ${count - 1}, not ${partition}`)
   }
   const key = bytesIn(record['key'], 'key')
   return key === null ? call.services.env.random.below(count) : partitionOfKey(key, count)
@@ -130,7 +136,7 @@ function newRecord(record: Fields, nowMs: number): NewRecord {
     value: bytesIn(record['value'], 'value'),
     headers: headers.map(header => {
       if (!Array.isArray(header) || typeof header[0] !== 'string') {
-        throw invalid('a header is a list: [name, value]')
+        throw invalid('a header must be an array: [name, value]')
       }
       return { key: header[0], value: bytesIn(header[1], 'a header') }
     }),
@@ -142,7 +148,7 @@ function bytesIn(value: unknown, name: string): Buffer | null {
   if (typeof value === 'string') return Buffer.from(value)
   const base64 = fieldsOf(value, `'${name}'`)['base64']
   if (typeof base64 !== 'string') {
-    throw invalid(`'${name}' is a text, null, or {"base64":"…"}`)
+    throw invalid(`'${name}' must be a string, null, or {"base64":"…"}`)
   }
   const bytes = Buffer.from(base64, 'base64')
   // Node leaves out what is no base64: other bytes would be stored.

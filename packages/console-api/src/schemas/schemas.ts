@@ -38,5 +38,9 @@ export async function describeSchema(call: ApiCall, openBook: OpenBook): Promise
   const found = await ask(openBook, book => book.subject(call.viewer, name, version))
   if (found !== null) return json<SubjectVersions>(found)
   const what = version === null ? `subject ${name}` : `version ${version} of subject ${name}`
-  throw new ApiError(404, 'UNKNOWN_SCHEMA', `there is no ${what} that you may see`)
+  throw new ApiError(
+    404,
+    'UNKNOWN_SCHEMA',
+    `${what} does not exist, or you lack permission to read it`,
+  )
 }

@@ -8,7 +8,7 @@ import { askNode, gather } from '../call/gather.ts'
 import { wholeNumber } from '../call/input.ts'
 import { letterOf } from '../dead-letters/dead-letter-headers.ts'
 import { letterTopicsHere, type NewestLetters } from '../dead-letters/dead-letters.ts'
-import { commitsAt } from '../groups/group-history.ts'
+import { commitsAt } from '../groups/commits.ts'
 import { type GroupLag, groupLags, retentionOf } from '../groups/group-lag.ts'
 import { findRecord } from '../records/record.ts'
 import { quickSearch } from '../records/search-all.ts'
@@ -147,7 +147,7 @@ async function readTime(call: ApiCall, group: GroupLag, place: Place): Promise<n
   let isKnown = false
   for (let step = 0; step < MAX_STEPS && readMs - unreadMs > EXACT_MS; step++) {
     const middleMs = Math.floor((unreadMs + readMs) / 2)
-    const committed = (await commitsAt(call, group, middleMs)).get(key)
+    const committed = (await commitsAt(call, group, middleMs)).offsets.get(key)
     if (committed !== undefined && committed > place.offset) {
       readMs = middleMs
       isKnown = true

@@ -33,7 +33,7 @@ export function causeOf(services: Used, partition: PartitionImage): Cause | null
     const able = isr.length > 0 ? isr : elr
     const names = nodeNames(able.length > 0 ? able : replicas)
     return {
-      text: `nobody leads it: ${names} ${able.length === 1 ? 'has' : 'have'} its newest records and ${able.length === 1 ? 'is' : 'are'} stopped`,
+      text: `its latest records are only on ${names}, which ${able.length === 1 ? 'is' : 'are'} offline`,
       fix: `start ${names}`,
     }
   }
@@ -43,16 +43,16 @@ export function causeOf(services: Used, partition: PartitionImage): Cause | null
   if (stopped.length > 0) {
     const names = nodeNames(stopped)
     const verb = stopped.length === 1 ? 'is' : 'are'
-    return { text: `${names} ${verb} stopped, or cut off`, fix: `start ${names}` }
+    return { text: `${names} ${verb} offline`, fix: `start ${names}` }
   }
   return {
     text: `${nodeNames(missing)} ${missing.length === 1 ? 'is' : 'are'} catching up`,
-    fix: 'wait; if it stays so, look at the disk and the log of that node',
+    fix: "wait, and check the broker's disk and log if the replica does not catch up",
   }
 }
 
 export function nodeNames(ids: readonly number[]): string {
-  return `${ids.length === 1 ? 'node' : 'nodes'} ${ids.join(', ')}`
+  return `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')}`
 }
 
 export interface Sick {

@@ -19,7 +19,8 @@ export interface TopicRates {
 const NONE: TopicRates = { recordsPerSecond: 0, bytesInPerSecond: 0, bytesOutPerSecond: 0 }
 
 interface TopicCounters {
-  readonly endOffsets: ReadonlyMap<string, number>
+  /** The partitions led here. A partition whose leader changes between two looks is left out of the rate. */
+  readonly endOffsets: ReadonlyMap<string, ReadonlyMap<Partition, number>>
   readonly received: ReadonlyMap<string, number>
   readonly sent: ReadonlyMap<string, number>
 }
@@ -82,15 +83,21 @@ export class Rates {
 function ratesOf(looks: TwoLooks<TopicCounters> | null): ((topic: string) => TopicRates) | null {
   if (looks === null) return null
   const { before, latest, seconds } = looks
-  const rate = (name: keyof TopicCounters, topic: string): number => {
+  const rate = (name: 'received' | 'sent', topic: string): number => {
     const now = latest[name].get(topic)
-    const then = before[name].get(topic)
-    return now === undefined || then === undefined ? 0 : Math.max(0, now - then) / seconds
+    return Math.max(0, (now ?? 0) - (before[name].get(topic) ?? 0)) / seconds
+  }
+  const appended = (topic: string): number => {
+    let count = 0
+    for (const [partition, end] of latest.endOffsets.get(topic) ?? []) {
+      count += Math.max(0, end - (before.endOffsets.get(topic)?.get(partition) ?? end))
+    }
+    return count
   }
   return topic =>
     latest.endOffsets.has(topic)
       ? {
-          recordsPerSecond: rate('endOffsets', topic),
+          recordsPerSecond: appended(topic) / seconds,
           bytesInPerSecond: rate('received', topic),
           bytesOutPerSecond: rate('sent', topic),
         }
@@ -129,9 +136,11 @@ class Looks<T> {
 }
 
 function countersOf({ replicaManager }: Services, partitions: Iterable<Partition>): TopicCounters {
-  const endOffsets = new Map<string, number>()
-  for (const { topic, isLeader, log } of partitions) {
-    if (isLeader) endOffsets.set(topic, (endOffsets.get(topic) ?? 0) + log.logEndOffset)
+  const endOffsets = new Map<string, Map<Partition, number>>()
+  for (const partition of partitions) {
+    if (!partition.isLeader) continue
+    const ends = endOffsets.get(partition.topic) ?? new Map<Partition, number>()
+    endOffsets.set(partition.topic, ends.set(partition, partition.log.logEndOffset))
   }
   const received = new Map<string, number>()
   const sent = new Map<string, number>()

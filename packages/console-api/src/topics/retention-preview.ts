@@ -51,7 +51,7 @@ export async function previewRetention(
   const unknown = (metadata.topic(topic)?.partitions.length ?? 0) - sum('partitions')
   if (unknown > 0) {
     effects.push(
-      `more records may be deleted: the leaders of ${unknown} of the partitions gave no count`,
+      `more records may be deleted: ${unknown} of the partitions have no leader that responded`,
     )
   }
   return { deletedBytes: sum('bytes'), deletedRecords: sum('offsets'), effects }

@@ -11,7 +11,7 @@ import {
 } from '@weir/protocol'
 import { type ApiCall, json, throwKafkaError } from '../call/api-call.ts'
 import { ApiError } from '../call/api-error.ts'
-import { askNode, gather } from '../call/gather.ts'
+import { askNode } from '../call/gather.ts'
 import {
   bodyOf,
   type Fields,
@@ -25,9 +25,8 @@ import {
 } from '../call/input.ts'
 import { noteChange } from '../changes/changes.ts'
 import type { RetentionPreview, TopicChange } from '../types.ts'
-import type { Rates } from './rates.ts'
 import { previewRetention } from './retention-preview.ts'
-import { addParts, topicPart } from './topic-parts.ts'
+import { plainValue } from './setting-units.ts'
 
 const TIMEOUT_MS = 30_000
 const TOPIC_RESOURCE = 2
@@ -107,23 +106,30 @@ export async function changeTopic(call: ApiCall): Promise<HttpResponse> {
   if (count !== partitions.length) {
     // The settings are changed, whatever becomes of this.
     await noteChange(call)
-    call.note(`gave ${name} ${count} partitions instead of ${partitions.length}`)
+    call.note(`changed topic ${name} to ${count} partitions instead of ${partitions.length}`)
     const { results } = await call.run(createPartitionsApi, {
       topics: [{ name, count, assignments: null }],
       timeoutMs: TIMEOUT_MS,
       validateOnly: call.isDryRun,
     })
     throwKafkaError(results[0]?.errorCode ?? 0, results[0]?.errorMessage)
-    effects.push('records with a key that is known may go to another partition from now on')
+    effects.push(
+      'new records may go to a different partition than earlier records with the same key',
+    )
   }
-  return json<TopicChange>({ name, ...preview, effects: [...preview.effects, ...effects] })
+  return json<TopicChange>({
+    name,
+    ...preview,
+    effects: [...preview.effects, ...effects],
+    settings: Object.fromEntries(settings),
+  })
 }
 
 export async function deleteTopic(call: ApiCall): Promise<HttpResponse> {
   const { name, topicId } = topicOf(call)
   const fields = await bodyOf(call)
   if (!call.isDryRun && fields['name'] !== name) {
-    throw invalid("the body has to repeat the topic's name: deleting it is final")
+    throw invalid('deleting a topic cannot be undone, so the request body must repeat its name')
   }
   if (call.isDryRun) {
     call.need('DELETE', 'TOPIC', name)
@@ -139,21 +145,35 @@ export async function deleteTopic(call: ApiCall): Promise<HttpResponse> {
 }
 
 /** Deletes all records that are there now. Each leader does it for its partitions. */
-export async function purgeTopic(call: ApiCall, rates: Rates): Promise<HttpResponse> {
-  const topic = topicOf(call)
-  const { name, partitions } = topic
-  const { services } = call
-  const { nodeId } = services
+export async function purgeTopic(call: ApiCall): Promise<HttpResponse> {
+  const { name, partitions } = topicOf(call)
+  const { nodeId, replicaManager } = call.services
+  if (partitions.some(({ leader }) => leader < 0)) {
+    const message = `a partition of ${name} has no leader, so its records cannot be deleted`
+    throw new ApiError(409, 'NO_LEADER', message, 'start the broker that has the partition')
+  }
+  const { cleanupCompact, cleanupDelete } = call.services.settings.topicConfig(name)
+  if (cleanupCompact && !cleanupDelete) {
+    const message = `records of ${name} cannot be deleted, because its cleanup.policy is compact`
+    throw new ApiError(400, 'POLICY_VIOLATION', message, 'add delete to cleanup.policy first')
+  }
+  const own = partitions.filter(({ leader }) => leader === nodeId)
+  const others = [...new Set(partitions.map(({ leader }) => leader))].filter(id => id !== nodeId)
+  const askLeaders = async <T>(): Promise<T[]> =>
+    call.isFromPeer ? [] : await Promise.all(others.map(id => askNode<T>(call, id, { body: {} })))
   if (call.isDryRun) {
     call.need('DELETE', 'TOPIC', name)
-    const { parts } = await gather(call, () => topicPart(services, rates, topic))
-    return json(call.isFromPeer ? parts[0] : { name, records: addParts(parts).records })
+    let records = 0
+    for (const { partitionIndex } of own) {
+      const partition = replicaManager.getPartition(name, partitionIndex)
+      if (partition === undefined) continue
+      const { log, highWatermark } = partition
+      records += Math.max(0, (await partition.retainedFrom(highWatermark)) - log.logStartOffset)
+    }
+    for (const part of await askLeaders<{ records: number }>()) records += part.records
+    return json({ name, records })
   }
-  if (partitions.some(({ leader }) => leader < 0)) {
-    throw new ApiError(409, 'NO_LEADER', `a partition of ${name} has no leader`)
-  }
-  if (!call.isFromPeer) call.note(`emptied ${name}`)
-  const own = partitions.filter(({ leader }) => leader === nodeId)
+  if (!call.isFromPeer) call.note(`deleted all records of topic ${name}`)
   if (own.length > 0) {
     const { topics } = await call.run(deleteRecordsApi, {
       topics: [
@@ -166,11 +186,7 @@ export async function purgeTopic(call: ApiCall, rates: Rates): Promise<HttpRespo
     })
     for (const each of topics[0]?.partitions ?? []) throwKafkaError(each.errorCode)
   }
-  if (!call.isFromPeer) {
-    const leaders = new Set(partitions.map(({ leader }) => leader))
-    leaders.delete(nodeId)
-    await Promise.all([...leaders].map(leader => askNode(call, leader, { body: {} })))
-  }
+  await askLeaders()
   return json({ name })
 }
 
@@ -180,7 +196,7 @@ function checkUnchanged(topic: string, now: ReadonlyMap<string, string>, fields:
   for (const [key, value] of Object.entries(fieldsOf(fields['since'], "'since'"))) {
     const current = now.get(key) ?? null
     if (current === value) continue
-    const message = `${key} of ${topic} was changed again since: it is ${current ?? 'the default'}`
+    const message = `${key} of ${topic} was changed again in the meantime and is now ${current ?? 'the default'}`
     throw new ApiError(409, 'CHANGED_SINCE', message)
   }
 }
@@ -190,6 +206,6 @@ function settingsIn(fields: Fields): (readonly [string, string | null])[] {
   if (fields['settings'] === undefined) return []
   return Object.entries(fieldsOf(fields['settings'], "'settings'")).map(([key, value]) => [
     key,
-    value === null ? null : String(value),
+    value === null ? null : plainValue(key, String(value)),
   ])
 }

@@ -40,6 +40,7 @@ function partWith(rates: TopicRates | null): TopicPart {
     bytes: 0,
     records: 0,
     oldestMs: -1,
+    isMeasured: rates !== null,
     recordsPerSecond: rates?.recordsPerSecond ?? 0,
     bytesInPerSecond: rates?.bytesInPerSecond ?? 0,
     bytesOutPerSecond: rates?.bytesOutPerSecond ?? 0,
@@ -57,9 +58,10 @@ function addPartition(part: TopicPart, { log }: Partition): void {
 export function addParts(parts: readonly (TopicPart | undefined)[]): TopicPart {
   const [first] = parts
   if (parts.length === 1 && first !== undefined) return first
-  const sum = partWith(null)
+  const sum = { ...partWith(null), isMeasured: true }
   for (const part of parts) {
     if (part === undefined) continue
+    if (part.isMeasured === false) sum.isMeasured = false
     sum.bytes += part.bytes
     sum.records += part.records
     sum.oldestMs = older(sum.oldestMs, part.oldestMs)

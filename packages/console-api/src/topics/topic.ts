@@ -3,7 +3,7 @@
 import { topicEntries } from '@weir/broker/inspect'
 import { isInternalTopic, type TopicImage } from '@weir/controller'
 import type { HttpResponse } from '@weir/core'
-import { type ApiCall, json } from '../call/api-call.ts'
+import { type ApiCall, json, missingRight } from '../call/api-call.ts'
 import { gather } from '../call/gather.ts'
 import { topicOf } from '../call/input.ts'
 import type { PartitionPart, Topic } from '../types.ts'
@@ -39,7 +39,7 @@ export async function describeTopic(call: ApiCall, rates: Rates): Promise<HttpRe
       write: isInternalTopic(name)
         ? 'only the broker writes to internal topics'
         : call.lack('WRITE', 'TOPIC', name),
-      read: call.sees('READ', 'TOPIC', name) ? null : `needs READ on topic ${name}`,
+      read: call.sees('READ', 'TOPIC', name) ? null : missingRight('READ', 'TOPIC', name),
       alter: call.lack('ALTER', 'TOPIC', name),
       alterConfigs: call.lack('ALTER_CONFIGS', 'TOPIC', name),
       delete: call.lack('DELETE', 'TOPIC', name),

@@ -24,6 +24,7 @@ export async function listTopics(
   return json<TopicColumns>({
     ...facts,
     records: sums.map(({ records }) => records),
+    isMeasured: sums.map(({ isMeasured }) => isMeasured !== false),
     bytes: sums.map(({ bytes }) => bytes),
     oldestMs: sums.map(({ oldestMs }) => oldestMs),
     recordsPerSecond: sums.map(each => rounded(each.recordsPerSecond)),

@@ -21,7 +21,7 @@ t.test('on a node without users', async t => {
     })
     await console.logIn()
     t.match(await ask('GET', 'me'), { body: { mayChange: true, isLoggedIn: true } })
-    await t.rejects(console.logIn(), /used already/)
+    await t.rejects(console.logIn(), /already used/)
   })
 
   await t.test('topics are created, changed after a look at the effect, and emptied', async t => {
@@ -206,7 +206,7 @@ t.test('users log in with the password of their listener, and see what they may'
   t.teardown(() => console.stop())
   const { ask } = console
   t.match(await ask('GET', 'me'), { body: { login: 'password', mayChange: false } })
-  await t.rejects(console.logIn({ user: 'ada', password: 'b' }), /wrong user or password/)
+  await t.rejects(console.logIn({ user: 'ada', password: 'b' }), /password is wrong/)
   await console.logIn({ user: 'ada', password: 'a' })
   t.match(await ask('POST', 'topics', { name: 'secrets' }), { status: 201 })
   t.match((await ask('GET', 'topics')).body, { name: [JOURNAL, 'secrets'] })
@@ -258,7 +258,7 @@ t.test('groups: how far they are behind, moves, and undo', async t => {
   await t.test('the overview says what will be lost, and when', async t => {
     t.match((await ask('GET', 'overview')).body, {
       findings: [
-        { level: 'bad', text: /billing loses records in about 1 h/, to: '/groups/billing' },
+        { level: 'bad', text: /retention can delete .* group billing/, to: '/groups/billing' },
       ],
       nodes: 1,
       disks: [{ isOnline: true }],
@@ -300,7 +300,10 @@ t.test('groups: how far they are behind, moves, and undo', async t => {
     await ask('POST', 'groups/billing/offsets', { to: 'end' })
     t.match((await ask('GET', 'groups')).body, { records: [0], behindMs: [0] })
     const { changes } = (await ask('GET', 'changes')).body
-    t.match(changes[0], { what: /group billing: 0 records again, 5 skipped/, canUndo: true })
+    t.match(changes[0], {
+      what: /group billing \(0 records to consume again, 5 records to skip/,
+      canUndo: true,
+    })
     await ask('POST', `changes/${changes[0].id}/undo`)
     t.match((await ask('GET', 'groups')).body, { records: [5] })
   })

@@ -199,7 +199,7 @@ t.test('access is shown as far as one may see it, with the rule that decides', a
     superUsers: { length: 0 },
     users: { length: 0 },
     acls: { length: 0 },
-    lacks: { acls: 'needs DESCRIBE on the cluster' },
+    lacks: { acls: /DESCRIBE permission on the cluster/ },
   })
   t.match(await why('operation=write'), { body: { principal: 'User:ada', isAllowed: false } })
   t.match(await why('user=root&operation=write'), { status: 403 })
@@ -280,5 +280,8 @@ t.test('events tell an answer whole, then what has changed, and why there is non
   t.match(whole.get('topics/orders'), { name: 'orders', records: 0 })
   t.same(records, [1])
   t.match(failures.get('topics/refunds'), { status: 404, error: 'UNKNOWN_TOPIC' })
-  t.match(failures.get('topics/orders/records'), { status: 400, message: /no answer in JSON/ })
+  t.match(failures.get('topics/orders/records'), {
+    status: 400,
+    message: /does not respond with JSON/,
+  })
 })

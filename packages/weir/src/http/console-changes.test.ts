@@ -79,7 +79,7 @@ t.test('what is done while somebody is logged in', async t => {
       await until('groups/crew', ({ waitingMove }) => waitingMove === null)
       t.match((await ask('GET', 'groups/crew')).body, { partitions: [{ committed: '0' }] })
       const change = await newestChange()
-      t.match(change, { what: /group crew: 10 records again/, refusal: null })
+      t.match(change, { what: /group crew \(10 records to consume again/, refusal: null })
       await ask('POST', `changes/${change.id}/undo`)
       t.match((await ask('GET', 'groups/crew')).body, { partitions: [{ committed: '10' }] })
     },
@@ -145,7 +145,7 @@ t.test('what is done while somebody is logged in', async t => {
     const first = await change('retention.ms', '1000000')
     const other = await change('max.message.bytes', '2000000')
     const second = await change('retention.ms', '2000000')
-    const message = /changed it again since: .*retention.ms = 2000000/
+    const message = /later change to the same thing: .*retention.ms = 2000000/
     t.match(await undo(first), { status: 409, body: { error: 'CHANGED_SINCE', message } })
     t.match(await undo(other), { status: 200 })
     t.match(await undo(second), { status: 200 })
@@ -157,7 +157,7 @@ t.test('what is done while somebody is logged in', async t => {
     const third = await change('retention.ms', '3000000')
     const elsewhere = [{ name: 'retention.ms', value: '4000000' }]
     await alterConfigs(cluster, { type: 'topic', name: 'orders' }, elsewhere)
-    t.match(await undo(third), { status: 409, body: { message: /since: it is 4000000/ } })
+    t.match(await undo(third), { status: 409, body: { message: /is now 4000000/ } })
   })
 
   await t.test('a move of many partitions is undone, too', async t => {

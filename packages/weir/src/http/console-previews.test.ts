@@ -64,7 +64,7 @@ t.test('a waiting reset is listed with its deadline until it is cancelled', asyn
   const newest = async () => (await ask('GET', 'changes')).body.changes[0].what
   const { body } = await ask('POST', 'groups/shop/offsets', { to: 'start', whenEmpty: true })
   t.match(await group(), { waitingUntilMs: body.untilMs, droppedMove: null })
-  t.match(await newest(), /500 records again.*waits until 20/)
+  t.match(await newest(), /500 records to consume again.*waits until 20/)
   await ask('DELETE', 'groups/shop/offsets')
   t.match(await group(), { waitingMove: null, droppedMove: null })
   t.match(await newest(), /^cancelled the waiting offset reset/)

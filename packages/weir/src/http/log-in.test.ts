@@ -255,7 +255,7 @@ t.test('who is logged in is told that the console only shows things', async t =>
   t.match(await shown(), [{ value: { text: '{"card":"•••"}' } }])
   await console.logIn()
   t.match(await shown(), [{ value: { text: '{"card":4711}' } }], 'who may change it sees it')
-  const message = /weir.console.mode is read-only/
+  const message = /weir.console.mode=read-only/
   const answer = await console.ask('POST', 'topics', { name: 'orders' })
   t.match(answer, { status: 403, body: { message } })
   t.match(await console.ask('GET', 'me'), { body: { isLoggedIn: true, createTopic: message } })
@@ -280,7 +280,7 @@ t.test('another machine is told why it sees nothing, and how to log in', async t
   t.equal(response.status, 401)
   t.match(JSON.parse(String(response.body)), {
     error: 'NOT_LOGGED_IN',
-    message: /^other machines have to log in/,
+    message: /requires a login from other machines/,
     fix: /'weir console --print'/,
   })
 })

@@ -3,7 +3,7 @@
 import { hostname } from 'node:os'
 import { WeirNode } from '@weir/broker'
 import { WebConsole } from '@weir/console-api'
-import type { Env } from '@weir/core'
+import type { Clock, Env } from '@weir/core'
 import { InlineWorkers, MemoryDisk } from '@weir/core/memory'
 import { createNodeEnv } from '@weir/core/node'
 import { loadSettings } from '@weir/settings'
@@ -28,6 +28,8 @@ export interface ConsoleNode {
   /** As the operator, after `logIn`. */
   ask(method: string, path: string, body?: unknown): Promise<ApiAnswer>
   logIn(fields?: Readonly<Record<string, string>>): Promise<void>
+  /** Moves the clocks of the node forward. Timers that are running keep their delays. */
+  skipTime(ms: number): void
   stop(): Promise<void>
 }
 
@@ -37,14 +39,30 @@ export function hitsOf(lines: readonly { readonly hits?: readonly any[] }[]): an
   return lines.flatMap(line => line.hits ?? [])
 }
 
+function skippingClock(real: Clock): Clock & { skip(ms: number): void } {
+  let skippedMs = 0
+  return {
+    nowMs: () => real.nowMs() + skippedMs,
+    monotonicMs: () => real.monotonicMs() + skippedMs,
+    after: (delayMs, fn) => real.after(delayMs, fn),
+    soon: fn => real.soon(fn),
+    sleep: delayMs => real.sleep(delayMs),
+    skip(ms) {
+      skippedMs += ms
+    },
+  }
+}
+
 export async function startConsoleNode(
   assignments: readonly string[] = [],
   heapLimitBytes: number = 2 ** 32,
 ): Promise<ConsoleNode> {
   const real = createNodeEnv({ log: { level: 'silent' } })
-  const disk = new MemoryDisk(() => real.clock.nowMs())
+  const clock = skippingClock(real.clock)
+  const disk = new MemoryDisk(() => clock.nowMs())
   const env = {
     ...real,
+    clock,
     heap: { limitBytes: heapLimitBytes, budgets: new Map() },
     disk,
     workers: new InlineWorkers({ disk, clock: real.clock }),
@@ -101,12 +119,14 @@ export async function startConsoleNode(
     loginUrl,
     address: `127.0.0.1:${listener?.port}`,
     ask,
+    skipTime: clock.skip,
     async logIn(fields = { code: new URL(loginUrl).searchParams.get('code') ?? '' }) {
       const { status, body } = await ask('POST', 'session', fields)
       if (status !== 200) throw new Error(body.message)
       headers['x-weir-csrf'] = body.csrfToken
     },
     async stop() {
+      webConsole.onStopping()
       endpoint.onStopping()
       await node.stop()
       await endpoint.close()

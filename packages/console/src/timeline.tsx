@@ -1,7 +1,8 @@
-// What became of a record: written, copied, read by whom, dead or not, and when it goes.
+// The timeline of a record: its producer, the groups that consumed it, its dead letters, and its expiry.
 
 import type { RecordTimeline, Writer } from '@weir/console-api/types'
-import { ago, count, duration, exactTime } from './format.ts'
+import { count, duration, exactTime, plural } from './format.ts'
+import { Card } from './layout.tsx'
 import { usePolled } from './live.ts'
 import { Link, path } from './router.tsx'
 import { isUtc, useStore } from './store.ts'
@@ -10,7 +11,7 @@ import { Freshness } from './ui.tsx'
 
 const EVERY_MS = 15_000
 
-export function LifeView(props: {
+export function Timeline(props: {
   readonly topic: string
   readonly partition: string
   readonly offset: string
@@ -27,21 +28,20 @@ export function LifeView(props: {
   const read = readers.filter(each => each.isRead).sort((a, b) => (a.readMs ?? 0) - (b.readMs ?? 0))
   const waiting = readers.filter(each => !each.isRead)
   const at = (ms: number | null) =>
-    ms === null ? 'when is not known any more' : exactTime(ms, { withMs: false })
+    ms === null ? 'Time unknown' : exactTime(ms, { withMs: false })
   return (
-    <section class="life">
-      <h2>Life</h2>
-      <dl>
+    <Card title="Timeline">
+      <dl class="timeline">
         <dt>{at(timeMs)}</dt>
         <dd>
-          written
+          Produced
           {storage !== null && (
             <>
               <By writer={storage.writer} />
               {storage.batchRecords > 1 &&
                 `, in ${storage.codec === 'none' ? 'a' : `a ${storage.codec}`} batch of ${count(storage.batchRecords)}`}
-              {storage.isTransactional && ', in a transaction'}; on {storage.on.length} of{' '}
-              {storage.copies} {storage.copies === 1 ? 'node' : 'nodes'}
+              {storage.isTransactional && ', in a transaction'}. It is stored on {storage.on.length}{' '}
+              of {plural(storage.copies, 'replica')}.
             </>
           )}
         </dd>
@@ -49,7 +49,7 @@ export function LifeView(props: {
           <>
             <dt>{at(letter.timeMs)}</dt>
             <dd class="bad">
-              ▲ died in{' '}
+              Dead-lettered to{' '}
               <Link to={path('topics', letter.topic, letter.partition, letter.offset)}>
                 {letter.topic}
               </Link>
@@ -61,43 +61,44 @@ export function LifeView(props: {
           <>
             <dt>{at(readMs)}</dt>
             <dd>
-              read by <Group name={group} />
+              Consumed by group <Group name={group} />.
             </dd>
           </>
         ))}
         {waiting.map(({ group, behindMs }) => (
           <>
-            <dt class="muted">not yet</dt>
+            <dt>Pending</dt>
             <dd>
-              read by <Group name={group} />, which is {duration(behindMs)} behind
+              Not consumed by group <Group name={group} />, which is {duration(behindMs)} behind.
             </dd>
           </>
         ))}
         {readers.length === 0 && (
           <>
-            <dt class="muted">never</dt>
-            <dd>read by a group: none reads this partition</dd>
+            <dt>No groups</dt>
+            <dd>No consumer group reads this partition.</dd>
           </>
         )}
         {newer !== null && (
           <>
             <dt>{at(newer.timeMs)}</dt>
             <dd>
-              replaced by{' '}
+              Superseded by{' '}
               <Link to={path('topics', topic, newer.partition, newer.offset)}>
-                the newest record of its key
+                the latest record with its key
               </Link>
+              .
             </dd>
           </>
         )}
-        <dt>{deletedMs === null ? 'never' : at(deletedMs)}</dt>
+        <dt>{deletedMs === null ? 'No expiry' : at(deletedMs)}</dt>
         <dd>
           {deletedMs === null
-            ? 'deleted for its age'
-            : `deleted, ${ago(deletedMs)} or a little later`}
+            ? 'The topic does not delete records because of their age.'
+            : 'The record reaches its retention time. It is deleted once all records in its segment have reached theirs.'}
         </dd>
       </dl>
-    </section>
+    </Card>
   )
 }
 
@@ -110,14 +111,14 @@ function Group({ name }: { readonly name: string }) {
 }
 
 function By({ writer }: { readonly writer: Writer | null }) {
-  if (writer === null) return <span class="muted"> (by whom is not known any more)</span>
+  if (writer === null) return <span class="muted"> by a client that is no longer known</span>
   const { clientId, user, host, software } = writer
   const details = [host, software, user === 'ANONYMOUS' ? '' : `user ${user}`]
   return (
     <>
       {' by '}
       <Link to={`/clients?q=${encodeURIComponent(clientId)}`}>
-        <Text>{clientId || 'a client without a name'}</Text>
+        <Text>{clientId || 'a client without an ID'}</Text>
       </Link>{' '}
       <span class="muted">({details.filter(each => each !== '').join(', ')})</span>
     </>
