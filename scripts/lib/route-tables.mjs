@@ -11,6 +11,8 @@ const CONSOLE = {
   'GET me': 'Returns the current user and what that user may do. It needs no login.',
   'GET events': 'Streams changes of the responses that `of` names. See [Events](#events).',
   'GET overview': 'Returns the state of the cluster and its current problems.',
+  'GET throughput':
+    'Returns the bytes per second in and out during the last `rangeMs`, up to 24 hours.',
   'GET nodes': 'Lists the nodes with their disks and replicas.',
   'GET topics': 'Lists the topics. With `names=1`, it returns only their names.',
   'POST topics': 'Creates a topic.',
@@ -22,7 +24,7 @@ const CONSOLE = {
   'POST topics/{topic}/records': 'Produces records.',
   'GET groups': 'Lists the groups with their lag. With `names=1`, it returns only their names.',
   'GET groups/{group}': 'Describes a group with its members, offsets and lag.',
-  'GET groups/{group}/history': "Returns the history of a group's lag.",
+  'GET groups/{group}/history': "Returns a group's lag during the last `rangeMs`, up to 24 hours.",
   'POST groups/{group}/offsets': "Resets a group's offsets, at once or when its members have left.",
   'DELETE groups/{group}/offsets': 'Cancels an offset reset that is waiting.',
   'GET queues': 'Lists the share groups with their record counts.',

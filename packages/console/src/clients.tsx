@@ -90,7 +90,11 @@ function cellsOf(client: Client, topic: string | null, ratesOf: ReturnType<typeo
         const rate = ratesOf(client, use)?.[index] ?? null
         return (
           <div key={use.topic}>
-            {topic === null && <Link to={path('topics', use.topic)}>{use.topic}</Link>}{' '}
+            {topic === null && (
+              <Link class="underlined" to={path('topics', use.topic)}>
+                {use.topic}
+              </Link>
+            )}{' '}
             <span class="muted">
               {rate === null ? `${size(use[name])} in total` : `${size(rate)}/s`}
             </span>

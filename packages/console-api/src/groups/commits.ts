@@ -32,7 +32,7 @@ export async function commitsAt(
   if (partition === undefined) return { offsets: committed, newestMs }
   const wanted = Math.max(1, group.partitions.filter(each => each.committed !== null).length)
   // The coordinator's timestamps do not follow a jump of the wall clock, such as after a laptop has slept.
-  const aheadMs = Math.round(groups.shards.wallAheadMs)
+  const aheadMs = Math.round(groups.wallAheadMs)
   let beforeOffset =
     (await partition.log.offsetForTimestamp(atMs - aheadMs))?.offset ?? partition.highWatermark
   for (let tries = 0; tries < MAX_WINDOWS && committed.size < wanted; tries++) {
