@@ -15,7 +15,15 @@ const MAX_FIRST_BYTES = 80 * 1024
 const MAX_ALL_BYTES = 200 * 1024
 
 /** In this order: later rules win. */
-const STYLES = ['base.css', 'frame.css', 'tables.css', 'dialogs.css', 'narrow.css']
+const STYLES = [
+  'base.css',
+  'frame.css',
+  'blocks.css',
+  'chart.css',
+  'tables.css',
+  'dialogs.css',
+  'narrow.css',
+]
 
 const ICON =
   "data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 16 16'%3E%3Crect width='16' height='16' rx='3' fill='%230b5cad'/%3E%3Cpath d='M2 6q3-3 6 0t6 0M2 11q3-3 6 0t6 0' stroke='white' stroke-width='1.6' fill='none'/%3E%3C/svg%3E"

@@ -44,8 +44,8 @@ function order(id, timeMs) {
   }
 }
 
-/** Creates the topics and `more` others, and fills them with the last hours of a shop. */
-export async function fillShop(address, { orders = 20_000, more = 0, copies = 1 } = {}) {
+/** Creates the shop's topics and `more` others. */
+export async function createTopics(address, { more = 0, copies = 1 } = {}) {
   const admin = connect(address, 'shop-setup').admin()
   await admin.connect()
   const topics = TOPICS.map(([topic, numPartitions]) => ({
@@ -66,6 +66,11 @@ export async function fillShop(address, { orders = 20_000, more = 0, copies = 1 
     })
   }
   await admin.disconnect()
+}
+
+/** Creates the topics and fills them with the last hours of a shop. */
+export async function fillShop(address, { orders = 20_000, ...topics } = {}) {
+  await createTopics(address, topics)
   const producer = connect(address, 'checkout-2').producer()
   await producer.connect()
   const endMs = Date.now()
@@ -170,7 +175,6 @@ export async function startWriter(address, { clientId, topic, everyMs, waveMs = 
 
 /** Starts the shop's producers and consumer groups, one of which is slow. The result stops them. */
 export async function openShop(address) {
-  await commitAt(address, 'analytics', 'checkout.events', 0.97)
   const readers = await Promise.all(
     [
       { clientId: 'shipping-1', groupId: 'shipping', topic: 'orders' },

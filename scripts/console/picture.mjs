@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { chromium } from 'playwright-core'
 import { prepare, ROOT } from '../prepare.mjs'
-import { fillShop, openShop } from './demo-data.mjs'
+import { createTopics, openShop } from './demo-data.mjs'
 import { startDemo } from './demo-node.mjs'
 
 const PICTURE = join(ROOT, 'docs', 'console.png')
@@ -32,7 +32,7 @@ async function takePicture(url) {
     const page = await browser.newPage({ viewport: VIEW, colorScheme: 'light' })
     await page.goto(url)
     await page.locator('.plot').nth(1).waitFor()
-    await page.screenshot({ path: PICTURE })
+    await page.screenshot({ path: PICTURE, fullPage: true })
   } finally {
     await browser.close()
   }
@@ -46,7 +46,7 @@ const demo = await startDemo({
   settings: ['weir.console.label=shop #2e7d4f'],
 })
 try {
-  await fillShop(demo.address, { orders: 4_000, more: 30, copies: 3 })
+  await createTopics(demo.address, { more: 30, copies: 3 })
   const closeShop = await openShop(demo.address)
   await sleep(WATCH_MS)
   await takePicture(demo.newUrl())

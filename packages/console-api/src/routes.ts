@@ -60,7 +60,6 @@ function endpointsOf(
   const topicFacts = new TopicFactsCache(services)
   const node = {
     version,
-    rates,
     history,
     topicFacts,
     survey: new Survey(services),

@@ -104,7 +104,7 @@ export interface Throughput extends Gaps {
 
 export interface NodeFigures extends Traffic {
   readonly version: string
-  /** False for the first response, which has no rates yet. */
+  /** False in the first seconds after a start, when there are no rates yet. */
   readonly isMeasured: boolean
   readonly connections: number
   readonly partitions: number
@@ -270,7 +270,7 @@ export interface ShownRecord {
   readonly hasMoreHeaders?: true
 }
 
-/** Where the search is behind this piece: whoever stops it there can go on. */
+/** The position of the search after this piece. A client that stops here can continue from it. */
 export interface SearchPlace {
   /** The value of `before` for the next page, or of `after` with `order=oldest`. */
   readonly cursor: string

@@ -48,11 +48,12 @@ export function Changes() {
           keyOf={({ id }) => id}
           cells={change => [
             <>
+              {change.refusal !== null && <Badge tone="bad">Failed</Badge>}{' '}
               <Text>{sentence(change.what)}</Text>
               {change.refusal !== null && (
-                <div class="bad">
-                  The change failed. <Text>{sentence(change.refusal)}</Text>
-                </div>
+                <small>
+                  <Text>{sentence(change.refusal)}</Text>
+                </small>
               )}
             </>,
             <span class="nowrap">

@@ -207,15 +207,7 @@ function Partitions({ group }: { readonly group: Group }) {
         keyOf={({ place }) => place}
         cells={({ place, known }) =>
           known === null
-            ? [
-                place,
-                '–',
-                '–',
-                <span class="warn">unknown</span>,
-                '–',
-                <Badge tone="bad">No leader</Badge>,
-                null,
-              ]
+            ? [place, '–', '–', <Badge tone="bad">Unknown: no leader</Badge>, '–', '–', null]
             : [
                 <Link
                   isRow

@@ -72,17 +72,17 @@ function State({ node }: { readonly node: ClusterNode }) {
     <>
       <Badge tone="bad">{isActive ? 'Not responding' : 'Offline'}</Badge>
       {lastSeenMs !== null && (
-        <small>
-          Last seen {exactTime(lastSeenMs, { withMs: false })} ({ago(lastSeenMs)})
+        <small class="nowrap" title={ago(lastSeenMs)}>
+          Last seen {exactTime(lastSeenMs, { withMs: false })}
         </small>
       )}
     </>
   )
 }
 
-function roleOf({ isLeader, isController }: ClusterNode): string {
-  if (isLeader) return 'Active controller'
-  return isController ? 'Standby controller' : 'Broker only'
+function controllerOf({ isLeader, isController }: ClusterNode): string {
+  if (isLeader) return 'Active'
+  return isController ? 'Standby' : '–'
 }
 
 export function BrokerTable(props: {
@@ -100,7 +100,7 @@ export function BrokerTable(props: {
       columns={[
         text('Broker'),
         text('State'),
-        text('Role'),
+        text('Controller'),
         number('Replicas', 'partitions it stores'),
         number('Leaders', 'partitions it leads'),
         number('Bytes in', 'produced'),
@@ -111,11 +111,13 @@ export function BrokerTable(props: {
       keyOf={({ nodeId }) => nodeId}
       cells={node => [
         <>
-          <b>{node.nodeId}</b> <span class="muted">{node.address}</span>
+          <span class="nowrap">
+            <b>{node.nodeId}</b> <span class="muted">{node.address}</span>
+          </span>
           {node.rack ? <small>Rack {node.rack}</small> : null}
         </>,
         <State node={node} />,
-        roleOf(node),
+        controllerOf(node),
         known(node.partitions),
         known(node.ledPartitions),
         rateOf(node, node.bytesInPerSecond),

@@ -102,10 +102,10 @@ function Figures({ overview }: { readonly overview: Overview }) {
       <Stat label="Topics" hint={`with ${plural(partitions, 'partition')}`}>
         <Link to="/topics">{count(topics)}</Link>
       </Stat>
-      <Stat label="Under-replicated" hint="partitions lack a replica">
+      <Stat label="Under-replicated" hint="partitions missing replicas">
         <span class={under > 0 ? 'warn' : ''}>{count(under)}</span>
       </Stat>
-      <Stat label="Offline" hint="partitions lack a leader">
+      <Stat label="Offline" hint="partitions with no leader">
         <span class={offline > 0 ? 'bad' : ''}>{count(offline)}</span>
       </Stat>
       <Stat label="Groups" hint="including share groups">

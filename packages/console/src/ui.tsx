@@ -110,7 +110,7 @@ export function Freshness({ live }: { readonly live: Live<unknown> }) {
 export function Silent({ nodes }: { readonly nodes: readonly SilentNode[] | undefined }) {
   if (nodes === undefined || nodes.length === 0) return null
   const names = nodes.map(({ nodeId, reason }) => `broker ${nodeId} (${reason})`).join(', ')
-  return <p class="note warn">These figures are incomplete. They lack the data of {names}.</p>
+  return <p class="note warn">These figures may be incomplete. They lack the data of {names}.</p>
 }
 
 /** Exact and relative together. */

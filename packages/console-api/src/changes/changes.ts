@@ -207,7 +207,7 @@ async function checkNewest(call: ApiCall, offset: number, undo: Undo): Promise<v
     // What was changed and changed back since is as this change has left it.
     if (isUndone || refusal !== null || change.undo === null || Number(undoes) >= offset) continue
     if (!thingsOf(change.undo).some(thing => things.has(thing))) continue
-    const message = `${user} made a later change to the same thing: ${what}`
+    const message = `user ${user} made a later change to the same thing: ${what}`
     throw new ApiError(409, 'CHANGED_SINCE', message, 'undo the later change first')
   }
 }

@@ -2,7 +2,7 @@
 
 import type { Partition } from '@weir/broker/inspect'
 import type { HttpResponse } from '@weir/core'
-import { OutputLimitError, records } from '@weir/protocol'
+import { batchMaxTimestamp, OutputLimitError, records } from '@weir/protocol'
 import { type ApiCall, json } from '../call/api-call.ts'
 import { gather } from '../call/gather.ts'
 import { topicOf } from '../call/input.ts'
@@ -82,14 +82,12 @@ async function newestLetter(
   try {
     const isSmall = batch !== undefined && batch.length <= MAX_BATCH_BYTES
     let looked = 0
-    for (const { headers, timestamp } of isSmall
-      ? records(batch, 0, MAX_BATCH_BYTES * 4, MAX_HEADERS)
-      : []) {
+    for (const { headers } of isSmall ? records(batch, 0, MAX_BATCH_BYTES * 4, MAX_HEADERS) : []) {
       if (++looked > MAX_LOOKED_AT) break
       const shown = headers.map(({ key, value }) => [key, textOf(value)] as const)
       const isOfLetters =
         letterOf({ headers: shown }) !== null || redrivenIn({ headers: shown }) !== null
-      if (isOfLetters) newestMs = timestamp
+      if (isOfLetters && isSmall) newestMs = batchMaxTimestamp(batch, 0)
     }
   } catch (error) {
     if (!(error instanceof OutputLimitError)) throw error

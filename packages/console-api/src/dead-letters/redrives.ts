@@ -17,6 +17,7 @@ import { KafkaError } from '@weir/protocol'
 import { type ApiCall, CLIENT_ID, json } from '../call/api-call.ts'
 import { ApiError } from '../call/api-error.ts'
 import { bodyOf, invalid, list, text, wholeNumber } from '../call/input.ts'
+import { plural } from '../call/words.ts'
 import { redrivenOf } from '../changes/changes.ts'
 import { masksFor } from '../records/search-slice.ts'
 import type { RedriveEffect, RedriveProgress } from '../types.ts'
@@ -82,7 +83,7 @@ export async function startRedrive(call: ApiCall, redrives: Redrives): Promise<H
   const effect: RedriveEffect = { total: chosen.length, topics: targets, sentBefore, tooOften }
   if (call.isDryRun) return json(effect)
   call.note(
-    `started a redrive of ${chosen.length} dead-letter records from ${topic} to ${targets.join(', ')}`,
+    `started a redrive of ${plural(chosen.length, 'dead-letter record')} from ${topic} to ${targets.join(', ')}`,
   )
   const { services } = call
   const id = services.env.random.uuid()

@@ -18,7 +18,7 @@ const TOLERANCE = 0.05
 
 export async function paceOf(call: ApiCall, group: GroupLag): Promise<Pace> {
   const latest = await commitsAt(call, group, call.nowMs + 1_000)
-  const { readsPerSecond, spanMs } = await consumptionOf(call, group, latest)
+  const { consumed, spanMs } = await consumptionOf(call, group, latest)
   const thenMs = call.nowMs - spanMs
   const positions = await positionsOf(
     call,
@@ -26,51 +26,98 @@ export async function paceOf(call: ApiCall, group: GroupLag): Promise<Pace> {
       return { topic, partition, offset: committed, thenMs }
     }),
   )
-  let produced = 0
-  let lag = 0
-  for (const [index, { end, records }] of group.partitions.entries()) {
-    produced += Math.max(0, end - (positions[index]?.offsetThen ?? end))
-    lag += records
-  }
-  const getsPerSecond = (produced * 1_000) / spanMs
-  const gain = (readsPerSecond ?? 0) - getsPerSecond
-  const isGaining = lag > 0 && group.members.length > 0 && gain > getsPerSecond * TOLERANCE
+  const perSecond = (count: number) => (count * 1_000) / spanMs
+  const flows = group.partitions.map(
+    ({ topic, partition, end, records, behindMs, member }, index) => ({
+      memberId: member?.memberId ?? null,
+      records,
+      behindMs,
+      reads: perSecond(consumed?.get(`${topic}/${partition}`) ?? 0),
+      gets: perSecond(Math.max(0, end - (positions[index]?.offsetThen ?? end))),
+    }),
+  )
+  const { reads, gets } = total(flows)
+  const leftMs = timeToCatchUp(flows)
   return {
-    readsPerSecond,
-    getsPerSecond,
-    caughtUpMs: isGaining ? Math.round(call.nowMs + (lag / gain) * 1_000) : null,
+    readsPerSecond: consumed === null ? null : reads,
+    getsPerSecond: gets,
+    caughtUpMs: leftMs === null ? null : Math.round(call.nowMs + leftMs),
     lastCommitMs: latest.newestMs,
   }
 }
 
-/** Measures from commit to commit, so the rate does not depend on when it is asked for. */
+/** The lag of a partition, and its records per second in both directions. */
+export interface Flow {
+  readonly memberId: string | null
+  readonly records: number
+  readonly behindMs: number
+  readonly reads: number
+  readonly gets: number
+}
+
+function total(flows: readonly Flow[]): Omit<Flow, 'memberId'> {
+  const sum = { records: 0, behindMs: 0, reads: 0, gets: 0 }
+  for (const { records, behindMs, reads, gets } of flows) {
+    sum.records += records
+    sum.behindMs = Math.max(sum.behindMs, behindMs)
+    sum.reads += reads
+    sum.gets += gets
+  }
+  return sum
+}
+
+/**
+ * A member shares its time among its partitions, but cannot help another member, so the slowest one decides.
+ * Null if there is no lag, or if the lag of a member or of an unassigned partition does not shrink.
+ */
+export function timeToCatchUp(flows: readonly Flow[]): number | null {
+  const byMember = new Map<string | null, Flow[]>()
+  for (const flow of flows) {
+    const own = byMember.get(flow.memberId) ?? []
+    own.push(flow)
+    byMember.set(flow.memberId, own)
+  }
+  let longestMs: number | null = null
+  for (const [memberId, own] of byMember) {
+    const { records, behindMs, reads, gets } = total(own)
+    if (records === 0) continue
+    if (memberId !== null && reads - gets > gets * TOLERANCE) {
+      longestMs = Math.max(longestMs ?? 0, (records / (reads - gets)) * 1_000)
+    } else if (memberId === null || behindMs >= NORMAL_LAG_MS) return null
+  }
+  return longestMs
+}
+
+/** The records consumed by partition; null if unknown. The span runs from commit to commit, which makes rates exact. */
 async function consumptionOf(
   call: ApiCall,
   group: GroupLag,
   { offsets, newestMs }: Commits,
-): Promise<{ readonly readsPerSecond: number | null; readonly spanMs: number }> {
-  const unknown = { readsPerSecond: null, spanMs: RECENT_MS }
-  const stalled = { readsPerSecond: 0, spanMs: RECENT_MS }
+): Promise<{ readonly consumed: ReadonlyMap<string, number> | null; readonly spanMs: number }> {
+  const unknown = { consumed: null, spanMs: RECENT_MS }
+  const stalled = { consumed: new Map(), spanMs: RECENT_MS }
   if (newestMs === null) return unknown
   const silentMs = call.nowMs - newestMs
   if (silentMs > STALLED_MS) return stalled
   for (const windowMs of [RECENT_MS, STALLED_MS]) {
     const earlier = await commitsAt(call, group, newestMs - windowMs)
     if (earlier.newestMs === null) return unknown
-    let read = 0
+    const consumed = new Map<string, number>()
     for (const [place, offset] of offsets) {
-      read += Math.max(0, offset - (earlier.offsets.get(place) ?? offset))
+      const count = offset - (earlier.offsets.get(place) ?? offset)
+      if (count > 0) consumed.set(place, count)
     }
     // Some clients commit the same offsets again while they work on a slow record.
-    if (read === 0) continue
+    if (consumed.size === 0) continue
     const spanMs = newestMs - earlier.newestMs
     const hasPaused = spanMs > windowMs + STALLED_MS || silentMs > 1.5 * spanMs
-    return hasPaused ? unknown : { readsPerSecond: (read * 1_000) / spanMs, spanMs }
+    return hasPaused ? unknown : { consumed, spanMs }
   }
   return stalled
 }
 
-export function statusOf(row: GroupRow, { readsPerSecond, getsPerSecond }: Pace): GroupStatus {
+export function statusOf(row: GroupRow, pace: Pace): GroupStatus {
+  const { readsPerSecond, getsPerSecond, caughtUpMs } = pace
   if ((row.unknownPartitions?.length ?? 0) > 0) return 'lag unknown'
   if (row.records === 0) return 'caught up'
   if (row.members === 0) return 'nobody reads'
@@ -78,9 +125,10 @@ export function statusOf(row: GroupRow, { readsPerSecond, getsPerSecond }: Pace)
   if (readsPerSecond === 0) return row.behindMs > 60_000 ? 'stalled' : 'behind'
   const workMs = (row.records / readsPerSecond) * 1_000
   if (Math.max(row.behindMs, workMs) < NORMAL_LAG_MS) return 'caught up'
+  if (caughtUpMs !== null) return 'catching up'
   const gain = readsPerSecond - getsPerSecond
   if (Math.abs(gain) <= getsPerSecond * TOLERANCE) return 'keeping its distance'
-  return gain > 0 ? 'catching up' : 'falling behind'
+  return gain > 0 ? 'behind' : 'falling behind'
 }
 
 export function summaryOf(row: GroupRow, pace: Pace, nowMs: number): string {
@@ -100,7 +148,9 @@ export function summaryOf(row: GroupRow, pace: Pace, nowMs: number): string {
     case 'stalled':
       return `The group has members, but its committed offsets have not advanced for 5 minutes. The consumers are stuck or do not commit.${lastCommit}`
     case 'behind':
-      return `The group has too few recent commits to measure its rate.${lastCommit}`
+      return readsPerSecond
+        ? `${rates}, but the lag of some partitions is not shrinking.`
+        : `The group has too few recent commits to measure its rate.${lastCommit}`
     case 'keeping its distance':
       return `${rates}, so the lag stays about the same.`
     case 'catching up':

@@ -2,7 +2,6 @@
 
 import type { Services } from '@weir/broker/inspect'
 import type { ApiCall } from '../call/api-call.ts'
-import type { Rates } from '../topics/rates.ts'
 import type { Disk, NodeFigures, Traffic } from '../types.ts'
 import type { NodeHistory } from './node-history.ts'
 import type { Counts, HotPartition, Survey } from './survey.ts'
@@ -18,18 +17,16 @@ const NO_TRAFFIC: Traffic = { bytesInPerSecond: 0, bytesOutPerSecond: 0 }
 /** The sources of a node's figures. */
 export interface NodeSources {
   readonly version: string
-  readonly rates: Rates
   readonly survey: Survey
   readonly history: NodeHistory
 }
 
 export async function nodePart(
   { services }: ApiCall,
-  { version, rates, survey, history }: NodeSources,
+  { version, survey, history }: NodeSources,
 ): Promise<NodePart> {
   const { nodeId, servers } = services
-  // The first request has no earlier one to compare with, and takes the node's last sample.
-  const traffic = rates.traffic() ?? lastSample(history)
+  const traffic = lastSample(history)
   const counts = await survey.counts()
   const { growthBytesPerDay, loads } = await survey.trends()
   return {

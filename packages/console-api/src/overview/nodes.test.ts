@@ -2,7 +2,6 @@ import type { Services } from '@weir/broker/inspect'
 import { ManualClock } from '@weir/core/memory'
 import t from 'tap'
 import type { ApiCall } from '../call/api-call.ts'
-import { Rates } from '../topics/rates.ts'
 import { NodeHistory } from './node-history.ts'
 import { nodePart } from './node-part.ts'
 import { nodesOf } from './nodes.ts'
@@ -43,7 +42,7 @@ async function stoppedBroker(quorumReplicas: readonly object[]) {
   while (!clock.step(600_000));
   const sources = {
     version: '1',
-    rates: new Rates(services),
+
     survey: new Survey(services),
     history,
   }

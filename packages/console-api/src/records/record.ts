@@ -45,7 +45,8 @@ export async function findRecord(call: ApiCall, maxValueBytes: number): Promise<
   call.need('READ', 'TOPIC', name)
   const partition = wholeNumber(call.param('partition'), 'partition')
   const offset = wholeNumber(call.param('offset'), 'offset')
-  if (partitions[partition] === undefined) throw invalid(`${name} has no partition ${partition}`)
+  if (partitions[partition] === undefined)
+    throw invalid(`topic ${name} has no partition ${partition}`)
   const record = await findRecordIn(call, { topic: name, partition, offset }, maxValueBytes)
   if (record !== null) return record
   const why =

@@ -16,7 +16,7 @@ import { bytesToRead, withSchemas } from './with-schemas.ts'
 
 const DEFAULT_LIMIT = 100
 const MAX_LIMIT = 1_000
-/** @limit Console | Export | records | The export has the newest records. */
+/** @limit Console | Export | records | The export ends there. By default it has the newest records. */
 export const MAX_EXPORTED = 1_000_000
 const SHOWN_BYTES = 1_000
 const SENT_CHARS = 128 * 1024
@@ -42,7 +42,7 @@ export async function findRecords(call: ApiCall): Promise<HttpResponse> {
     offset === null ? [] : partitions.map(each => [each.partitionIndex, offset] as const)
   const partition = queryNumber(call, 'partition')
   if (partition !== null && partitions[partition] === undefined) {
-    throw new ApiError(404, 'UNKNOWN_PARTITION', `${name} has no partition ${partition}`)
+    throw new ApiError(404, 'UNKNOWN_PARTITION', `topic ${name} has no partition ${partition}`)
   }
   const [preset, maxLimit] =
     format === undefined ? [DEFAULT_LIMIT, MAX_LIMIT] : [MAX_EXPORTED, MAX_EXPORTED]

@@ -54,7 +54,7 @@ export async function sendRecords(call: ApiCall): Promise<HttpResponse> {
   if (call.isDryRun) return json({ sent: [], partitions: [...byPartition.keys()] })
   // The node that was asked first has noted it.
   if (!call.isFromPeer)
-    call.note(`sent ${given.length === 1 ? 'a record' : `${given.length} records`} to ${name}`)
+    call.note(`produced ${given.length === 1 ? 'a record' : `${given.length} records`} to ${name}`)
   const sent = await Promise.all(
     [...byPartition].map(([partition, records]) =>
       sendBuilt(call, { topic: name, partition }, records),

@@ -3,7 +3,6 @@
 
 import type { Partition, Services } from '@weir/broker/inspect'
 import type { Clock } from '@weir/core'
-import type { Traffic } from '../types.ts'
 
 /** A shorter time makes rates jump. */
 const MIN_SPAN_MS = 2_000
@@ -32,19 +31,11 @@ export class Rates {
   readonly #services: Services
   readonly #topics: Looks<TopicCounters>
   readonly #single = new Map<string, Looks<TopicCounters>>()
-  readonly #traffic: Looks<{ readonly received: number; readonly sent: number }>
 
   constructor(services: Services) {
     const { env, replicaManager } = services
     this.#services = services
     this.#topics = new Looks(env.clock, () => countersOf(services, replicaManager.partitions()))
-    this.#traffic = new Looks(env.clock, () => {
-      const counts = [...replicaManager.traffic.all()].map(([, each]) => each)
-      return {
-        received: counts.reduce((sum, { receivedBytes }) => sum + receivedBytes, 0),
-        sent: counts.reduce((sum, { sentBytes }) => sum + sentBytes, 0),
-      }
-    })
   }
 
   /** The rates by topic; null before the second look. */
@@ -67,16 +58,6 @@ export class Rates {
       this.#single.set(name, looks)
     }
     return ratesOf(looks.read())?.(name) ?? null
-  }
-
-  /** The bytes of all topics together; null before the second look. */
-  traffic(): Traffic | null {
-    const looks = this.#traffic.read()
-    if (looks === null) return null
-    const { before, latest, seconds } = looks
-    const rate = (name: 'received' | 'sent') =>
-      Math.round(Math.max(0, latest[name] - before[name]) / seconds)
-    return { bytesInPerSecond: rate('received'), bytesOutPerSecond: rate('sent') }
   }
 }
 
