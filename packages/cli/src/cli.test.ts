@@ -74,8 +74,8 @@ t.test('bad usage: exit code 2, one sentence, and where to read on', async t => 
     [['configs', 'get', 'orders'], /'orders' has no settings/],
     [['completion', 'tcsh'], /shell.*tcsh|tcsh/],
     [['topics', 'describe'], /say which topics, or --under-replicated/],
-    [['reassign', 'move'], /say which topics to move, or --plan FILE/],
-    [['reassign', 'move', 't', '--plan', 'f'], /--plan already says what to move/],
+    [['reassign', 'move'], /give exactly one of these: topics, --all or --plan/],
+    [['reassign', 'move', 't', '--plan', 'f'], /give exactly one of these/],
     [['reassign', 'move', 't', '--to', 'a'], /'a' is not a list of brokers/],
     [['reassign', 'move', 't', '--throttle', 'fast'], /--throttle takes a size as in 50MB/],
     [['reassign', 'cancel'], /say which topics, or --all/],
@@ -181,7 +181,7 @@ t.test('a password for the registry does not leave this machine in the clear', a
   writeFileSync(file, 'security.protocol=SASL_SSL\nbasic.auth.user.info=u:hunter2\n')
   const list = ['schemas', 'list', '--command-config', file, '--bootstrap']
   const { err } = await weir(...list, 'no-such-host.invalid:9093')
-  t.match(err, /no schema registry responds at https:\/\/no-such-host\.invalid:8080/)
+  t.match(err, /cannot reach a schema registry at https:\/\/no-such-host\.invalid:8080/)
   t.match((await weir(...list, '127.0.0.1:1')).err, /http:\/\/127\.0\.0\.1:8080/)
   const named = await weir(...list, '127.no-such-host.invalid:9093')
   t.match(named.err, /https:\/\/127\./, 'a name that begins like an address of this machine')

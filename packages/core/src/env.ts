@@ -214,7 +214,9 @@ export interface ClientTls extends TlsOptions {
 export interface FetchRequest {
   /** http: or https:; no redirect is followed. */
   readonly url: string
-  readonly method: 'GET' | 'POST'
+  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE'
+  /** For https:. Without it, the authorities that Node trusts apply. */
+  readonly tls?: ClientTls
   readonly headers?: Readonly<Record<string, string>>
   readonly body?: string
   /** The limit for the response; a larger one is an error. */
@@ -224,6 +226,8 @@ export interface FetchRequest {
 
 export interface FetchResponse {
   readonly status: number
+  /** The Location header of a response with a status of 3xx. */
+  readonly redirect?: string
   readonly body: Buffer
 }
 

@@ -4,7 +4,7 @@ import { realpathSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type Command, CommandError, defineCommand, loginSource, UsageError } from '@weir/cli'
-import { type Env, OperatorError } from '@weir/core'
+import { type Env, OperatorError, splitList } from '@weir/core'
 import { createNodeEnv, type LoggerOptions, type NodeEnv, readTextFile } from '@weir/core/node'
 import {
   type BrokerSettings,
@@ -12,6 +12,7 @@ import {
   type LoadedSettings,
   loadSettings,
   nodeListeners,
+  parseProperties,
 } from '@weir/settings'
 import type { SecureFolder } from './secure/secure-folder.ts'
 import {
@@ -62,12 +63,16 @@ export function startCommandOf(script: string, onStarted?: (nodeId: number) => v
       }
       const secure = args.secure === undefined ? null : await openSecure(args, brokers ?? 1)
       const file = secure?.settingsFile ?? args.config
+      const source = file === undefined ? undefined : readSettings(file)
       const loaded = loadSettings({
         ...loginSource(process.env),
-        ...(file === undefined ? {} : { file: readSettings(file) }),
+        ...(source === undefined ? {} : { file: source }),
         environment: process.env,
         assignments: args.set,
-        flags: secure === null ? flagSettings(args) : secureFlagSettings(args),
+        flags:
+          secure === null
+            ? flagSettings(args)
+            : secureFlagSettings(args, listenersIn(source?.text ?? '')),
       })
       if (secure !== null && brokers === undefined) {
         const { adoptAdvertised } = await import('./secure/secure-folder.ts')
@@ -94,10 +99,11 @@ async function startOne(
   { secure, onStarted }: OneNode,
 ): Promise<number> {
   const { isSupervised, stopWithParent } = await import('./supervisor/stop-with-parent.ts')
+  const { quietDuringClusterStop, reportConsole } = await import('./supervisor/node-messages.ts')
   let env: Env = envOf(settings)
   if (isSupervised()) {
     // All nodes log to one stream.
-    env = { ...env, log: env.log.child({ node: settings.get('node.id') }) }
+    env = { ...env, log: quietDuringClusterStop(env.log.child({ node: settings.get('node.id') })) }
     stopWithParent()
   }
   for (const warning of warnings) env.log.warn(warning)
@@ -132,6 +138,7 @@ async function startOne(
         webConsole.onStarted(node)
         gateway.onStarted(node)
         http?.onStarted(node)
+        if (http?.consoleUrl) reportConsole(http.consoleUrl)
         onStarted?.(node.nodeId)
       },
       onStopping: () => {
@@ -209,10 +216,10 @@ async function startSeveral(
       // These follow the user's assignments, so that they override them.
       args: ['start', ...shared, ...assignmentsOf(node, planned).flatMap(each => ['--set', each])],
     })),
-    announce: () =>
+    announce: consoleUrl =>
       announceCluster(
         planned,
-        commandName(),
+        { command: commandName(), consoleUrl },
         secure === null ? undefined : commandOptionsOf(secure),
       ),
   })
@@ -245,6 +252,12 @@ function commandName(): string {
     }
   }
   return own.includes(' ') ? `'${own}'` : own
+}
+
+function listenersIn(properties: string): readonly string[] {
+  return splitList(
+    parseProperties(properties).findLast(({ key }) => key === 'listeners')?.value ?? '',
+  )
 }
 
 function readSettings(path: string): { name: string; text: string } {

@@ -63,7 +63,7 @@ export const START_OPTIONS = {
     type: 'string',
     describe: 'Encrypt and ask for a log-in; keys, users and client files are made in this folder',
     defaultDescription: DEFAULT_FOLDER,
-    conflicts: ['config', 'controller-listen'],
+    conflicts: ['config'],
   },
   config: {
     type: 'string',
@@ -128,10 +128,23 @@ export function flagSettings(flags: StartFlags): Map<string, string> {
 }
 
 /** The same for a node whose listener is in the file that --secure made. */
-export function secureFlagSettings(flags: StartFlags): Map<string, string> {
-  const settings = flagSettings({ ...flags, listen: undefined })
-  if (flags.listen !== undefined) {
-    settings.set('listeners', `SASL_SSL://${checkAddress(flags.listen, '--listen')}`)
+export function secureFlagSettings(
+  flags: StartFlags,
+  fileListeners: readonly string[],
+): Map<string, string> {
+  const settings = flagSettings({ ...flags, listen: undefined, 'controller-listen': undefined })
+  const controllerListen = flags['controller-listen']
+  const listeners =
+    flags.listen === undefined
+      ? [...fileListeners]
+      : [`SASL_SSL://${checkAddress(flags.listen, '--listen')}`]
+  if (controllerListen !== undefined) {
+    const isBroker = flags.roles === undefined || flags.roles.includes('broker')
+    const clients = listeners.filter(each => isBroker && !/^CONTROLLER:/i.test(each))
+    const controller = `CONTROLLER://${checkAddress(controllerListen, '--controller-listen')}`
+    settings.set('listeners', [...clients, controller].join(','))
+  } else if (flags.listen !== undefined) {
+    settings.set('listeners', listeners.join(','))
   }
   return settings
 }

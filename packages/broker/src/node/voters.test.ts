@@ -87,7 +87,11 @@ t.test('a running broker that was unregistered registers again', async t => {
   await cluster.sim.run(() => cluster.get(3).isFenced === false && epochOf() !== undefined, 5_000)
   t.ok(Number(epochOf()) > Number(before))
   cluster.kill(3)
+  const observers = async () =>
+    (await quorumOf(cluster, client)).observers.map(each => each.replicaId)
+  t.same((await observers()).sort(), [2, 3])
   t.match(await unregister(3), { errorCode: 0 })
+  t.same(await observers(), [2], 'an unregistered broker is no observer')
   const asked = { includeClusterAuthorizedOperations: false, includeFencedBrokers: true }
   const { brokers } = await cluster.complete(client.request(describeClusterApi, 2, asked))
   t.same(

@@ -130,6 +130,11 @@ export class NodeQuorum {
     return this.#node.status()
   }
 
+  /** Removes a node from the leader's list of observers. Has no effect on a voter. */
+  forgetObserver(nodeId: number): void {
+    this.#node.driver.forgetObserver(nodeId)
+  }
+
   get voters(): VoterChanges {
     return this.#node.voters
   }

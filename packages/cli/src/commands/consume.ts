@@ -6,6 +6,7 @@ import {
   Fetcher,
   GroupConsumer,
   partitionKey,
+  redriveNoteOf,
   type TopicPartition,
 } from '@weir/client'
 import { defineCommand } from '../command.ts'
@@ -101,7 +102,8 @@ export const consumeCommand = defineCommand({
     const max = checkInteger(args.max, '--max', { min: 1, max: MAX_RECORDS }) ?? MAX_RECORDS
     const selections = args.topics.map(parseTopicSelection)
     const decode = args.schema ? await decoderOf(io, args) : null
-    const printer = new RecordPrinter(io, formatOf(io, args), { max, decode })
+    const skipsNotes = args.format === undefined && !args.json
+    const printer = new RecordPrinter(io, formatOf(io, args), { max, decode, skipsNotes })
     if (args.group !== undefined) checkGroupArguments({ ...args, from }, selections)
     const range = {
       from: parseStart(from ?? 'latest'),
@@ -180,6 +182,13 @@ async function decoderOf(io: CliIo, args: RegistryArguments): Promise<Decoder> {
   return record => schemas.decode(record)
 }
 
+interface PrinterOptions {
+  readonly max: number
+  readonly decode: Decoder | null
+  /** Whether to leave out redrive notes, which have no value and would appear as empty lines. */
+  readonly skipsNotes: boolean
+}
+
 /** Prints records up to the requested number. Waits when the output is slow. */
 class RecordPrinter {
   readonly #io: CliIo
@@ -187,17 +196,16 @@ class RecordPrinter {
   readonly #max: number
   /** Null: records are printed as they are. */
   readonly #decode: Decoder | null
+  readonly #skipsNotes: boolean
   #printed = 0
+  #hasSkippedNote = false
 
-  constructor(
-    io: CliIo,
-    format: RecordFormat,
-    { max, decode }: { readonly max: number; readonly decode: Decoder | null },
-  ) {
+  constructor(io: CliIo, format: RecordFormat, { max, decode, skipsNotes }: PrinterOptions) {
     this.#io = io
     this.#format = format
     this.#max = max
     this.#decode = decode
+    this.#skipsNotes = skipsNotes
   }
 
   get isDone(): boolean {
@@ -206,11 +214,14 @@ class RecordPrinter {
 
   /** Prints records and returns how many of them were within the limit. */
   async print(records: readonly ConsumerRecord[]): Promise<number> {
-    const chosen = records.slice(0, this.#max - this.#printed)
-    this.#printed += chosen.length
+    let consumed = 0
     const lines: Buffer[] = []
     try {
-      for (const record of chosen) {
+      for (const record of records) {
+        if (this.#printed >= this.#max) break
+        consumed++
+        if (this.#skips(record)) continue
+        this.#printed++
         lines.push(this.#format(this.#decode === null ? record : await this.#decode(record)))
       }
     } finally {
@@ -218,7 +229,18 @@ class RecordPrinter {
       const output = this.#io.stdout.write(Buffer.concat(lines))
       if (output !== undefined) await output
     }
-    return chosen.length
+    return consumed
+  }
+
+  #skips({ value, headers }: ConsumerRecord): boolean {
+    if (!this.#skipsNotes || value?.length || redriveNoteOf(headers) === null) return false
+    if (!this.#hasSkippedNote) {
+      void this.#io.stderr.write(
+        'weir: skipping the notes that a redrive wrote; --json shows them\n',
+      )
+    }
+    this.#hasSkippedNote = true
+    return true
   }
 }
 

@@ -1,5 +1,12 @@
 // Connects a command to the cluster of --bootstrap and closes the connection afterwards.
-import { ClientError, Cluster, clientSecurityOf, formatAddress, parseAddresses } from '@weir/client'
+import {
+  ClientError,
+  type ClientSecurity,
+  Cluster,
+  clientSecurityOf,
+  formatAddress,
+  parseAddresses,
+} from '@weir/client'
 import { type Env, errorMessage } from '@weir/core'
 import { readTextFile } from '@weir/core/node'
 import { parseProperties } from '@weir/settings'
@@ -50,7 +57,12 @@ export function clientSetting(io: CliIo, args: ConnectArguments, key: string): s
 
 /** The world as a command connects to it: encrypted and logged in where its settings ask for that. */
 export function commandEnv(io: CliIo, args: ConnectArguments): Env {
-  return createClientEnv(clientSecurityOf(withLogin(clientSettings(io, args), io.env)))
+  return createClientEnv(commandSecurity(io, args))
+}
+
+/** The TLS and SASL settings of the client file. Throws ClientError. */
+export function commandSecurity(io: CliIo, args: ConnectArguments): ClientSecurity {
+  return clientSecurityOf(withLogin(clientSettings(io, args), io.env))
 }
 
 /** The value of --timeout in milliseconds. Throws UsageError. */

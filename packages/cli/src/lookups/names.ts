@@ -21,6 +21,12 @@ async function findTopic(cluster: Cluster, name: string): Promise<TopicInfo> {
   try {
     return await cluster.topic(name)
   } catch (error) {
+    if (error instanceof KafkaError && error.errorName === 'INVALID_TOPIC_EXCEPTION') {
+      throw new CommandError(
+        `'${name}' is not a valid topic name: use up to 249 letters, digits, '.', '_' and '-'`,
+        error,
+      )
+    }
     const isMissing =
       error instanceof KafkaError && error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION'
     if (!isMissing) throw error

@@ -1,10 +1,16 @@
 // Requests to a schema registry: Weir's own, or any other that speaks Confluent's API.
-import { parseAddresses } from '@weir/client'
-import { errorMessage, hostBeforePort, isLoopback } from '@weir/core'
+import { type ClientTls, errorMessage, type FetchRequest, type FetchResponse } from '@weir/core'
 import type { SchemaReference, SchemaType } from '@weir/schemas'
-import { bootstrapText, clientSetting, timeoutMsOf } from '../connection/connect.ts'
-import { CommandError, UsageError } from '../errors.ts'
+import { createClientEnv } from '../connection/client-env.ts'
+import { timeoutMsOf } from '../connection/connect.ts'
+import { CommandError } from '../errors.ts'
 import type { CliIo } from '../io/io.ts'
+import {
+  configuredEndpoint,
+  type RegistryEndpoint,
+  registryTls,
+  reportedEndpoint,
+} from './registry-endpoint.ts'
 import type { RegistryArguments } from './registry-options.ts'
 
 export interface Reference {
@@ -28,7 +34,8 @@ export interface NewSchema {
   readonly references: readonly Reference[]
 }
 
-const DEFAULT_PORT = 8080
+const MAX_RESPONSE_BYTES = 256 * 1024 * 1024
+const MAX_REDIRECTS = 5
 const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json'
 /** Beyond what a registry accepts in one schema. */
 const MAX_REFERENCES = 1_000
@@ -38,61 +45,85 @@ export class RegistryRefusal extends CommandError {
   readonly status: number
 
   constructor(status: number, message: string) {
-    super(`the schema registry refuses: ${message}`)
+    super(`the schema registry refused the request: ${message}`)
     this.status = status
   }
 }
 
+type Call = Pick<FetchRequest, 'method' | 'body'> & { readonly path: string }
+
 export class RegistryClient {
-  readonly #url: URL
-  readonly #headers: Readonly<Record<string, string>>
+  readonly #io: CliIo
+  readonly #args: RegistryArguments
   readonly #timeoutMs: number
+  readonly #net = createClientEnv().net
+  #endpoint: RegistryEndpoint
+  #tls: Promise<ClientTls | undefined> | undefined
 
   /** Throws UsageError. */
   constructor(io: CliIo, args: RegistryArguments) {
-    const ownUser = clientSetting(io, args, 'basic.auth.user.info')
-    this.#url = addressOf(io, args, ownUser !== undefined)
-    const { username, password } = this.#url
-    const user =
-      username === '' ? ownUser : `${decodeURIComponent(username)}:${decodeURIComponent(password)}`
-    this.#headers = {
-      accept: MEDIA_TYPE,
-      'content-type': MEDIA_TYPE,
-      ...(user === undefined
-        ? {}
-        : { authorization: `Basic ${Buffer.from(user).toString('base64')}` }),
-    }
-    // `fetch` takes no address with a name and a password.
-    this.#url.username = ''
-    this.#url.password = ''
+    this.#io = io
+    this.#args = args
+    this.#endpoint = configuredEndpoint(io, args)
     this.#timeoutMs = timeoutMsOf(args)
   }
 
   /** Resolves to the response's JSON. Throws CommandError. */
-  async request<T>(method: string, path: string, body?: unknown): Promise<T> {
-    const url = `${this.#url.href.replace(/\/$/, '')}${path}`
-    let status: number
-    let text: string
+  async request<T>(method: Call['method'], path: string, body?: unknown): Promise<T> {
+    const call = { method, path, ...(body === undefined ? {} : { body: JSON.stringify(body) }) }
+    const { status, body: bytes } = await this.#sendOrFind(call)
+    const text = bytes.toString('utf8')
+    const json = parsed(text)
+    if (status < 300 && json !== undefined) return json as T
+    const message =
+      (json as { message?: unknown } | undefined)?.message ?? text.trim().slice(0, 300)
+    const advice = status === 401 ? `. ${authenticationAdvice(this.#endpoint)}` : ''
+    throw new RegistryRefusal(status, `${message} (HTTP ${status})${advice}`)
+  }
+
+  /** Sends a request. If the default address fails, it tries the address that the broker reports. */
+  async #sendOrFind(call: Call): Promise<FetchResponse> {
+    const tried = this.#endpoint
     try {
-      const response = await fetch(url, {
-        method,
-        headers: this.#headers,
-        signal: AbortSignal.timeout(this.#timeoutMs),
-        ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-      })
-      status = response.status
-      text = await response.text()
+      return await this.#send(tried, call)
     } catch (error) {
+      const reported = tried.isGiven ? null : await reportedEndpoint(this.#io, this.#args)
+      if (reported === null || reported.url.href === tried.url.href) throw error
+      this.#endpoint = reported
+      return await this.#send(reported, call)
+    }
+  }
+
+  async #send(endpoint: RegistryEndpoint, { path, ...call }: Call): Promise<FetchResponse> {
+    const { origin, href } = endpoint.url
+    let url = new URL(`${href.replace(/\/$/, '')}${path}`)
+    try {
+      for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
+        if (url.protocol === 'https:') this.#tls ??= registryTls(this.#io, this.#args)
+        const tls = await this.#tls
+        const response = await this.#net.fetch?.({
+          ...call,
+          url: url.href,
+          headers: headersOf(url.origin === origin ? endpoint.credentials : null),
+          maxBytes: MAX_RESPONSE_BYTES,
+          timeoutMs: this.#timeoutMs,
+          ...(tls === undefined ? {} : { tls }),
+        })
+        if (response === undefined) break
+        if (response.redirect === undefined) return response
+        url = new URL(response.redirect, url)
+      }
+      throw new Error('too many redirects')
+    } catch (error) {
+      const reason = reasonOf(error)
+      const advice = /certificate/i.test(reason)
+        ? 'use a host name of its certificate, and a client file whose trust store has its authority'
+        : 'give its address with --registry http://HOST:PORT'
       throw new CommandError(
-        `no schema registry responds at ${this.#url.origin} (${reasonOf(error)}): name it with --registry http://HOST:PORT`,
+        `cannot reach a schema registry at ${origin} (${reason}): ${advice}`,
         error,
       )
     }
-    const json = parsed(text)
-    if (status < 400 && json !== undefined) return json as T
-    const message =
-      (json as { message?: unknown } | undefined)?.message ?? text.trim().slice(0, 300)
-    throw new RegistryRefusal(status, `${message} (HTTP ${status})`)
   }
 
   async version(subject: string, version: string | number): Promise<RegisteredSchema> {
@@ -118,21 +149,19 @@ export class RegistryClient {
   }
 }
 
-/** Where encryption was asked for, a password goes to another machine only encrypted, unless an address says so. */
-function addressOf(io: CliIo, args: RegistryArguments, hasPassword: boolean): URL {
-  const given =
-    args.registry ??
-    (io.env['WEIR_REGISTRY'] || undefined) ??
-    clientSetting(io, args, 'schema.registry.url')?.split(',')[0]
-  if (given === undefined) {
-    const host = parseAddresses(bootstrapText(io, args))?.[0]?.host ?? '127.0.0.1'
-    const isSecured = clientSetting(io, args, 'security.protocol')?.toUpperCase().endsWith('SSL')
-    const scheme = hasPassword && isSecured && !isLoopback(host) ? 'https' : 'http'
-    return new URL(`${scheme}://${hostBeforePort(host)}:${DEFAULT_PORT}`)
-  }
-  const url = URL.canParse(given) ? new URL(given) : null
-  if (url !== null && (url.protocol === 'http:' || url.protocol === 'https:')) return url
-  throw new UsageError(`--registry takes http://HOST:PORT, not '${given}'`)
+function headersOf(credentials: string | null): Record<string, string> {
+  const headers = { accept: MEDIA_TYPE, 'content-type': MEDIA_TYPE }
+  if (credentials === null) return headers
+  return { ...headers, authorization: `Basic ${Buffer.from(credentials).toString('base64')}` }
+}
+
+function authenticationAdvice({ credentials }: RegistryEndpoint): string {
+  if (credentials !== null) return `Check the password of user '${credentials.split(':')[0]}'.`
+  return (
+    'To authenticate, pass a client file with --command-config that contains ' +
+    "basic.auth.user.info=USER:PASSWORD. The file's SASL user is used instead if the registry is on a " +
+    "broker's host and the password would not leave this machine with less encryption than the file asks for."
+  )
 }
 
 function parsed(text: string): unknown {
@@ -146,5 +175,7 @@ function parsed(text: string): unknown {
 
 function reasonOf(error: unknown): string {
   const cause = error instanceof Error ? error.cause : undefined
-  return errorMessage(cause instanceof Error && cause.message !== '' ? cause : error)
+  return errorMessage(
+    cause instanceof Error && cause.message !== '' && cause.name !== 'AbortError' ? cause : error,
+  )
 }

@@ -110,3 +110,50 @@ t.test('the replication factor changes to what is asked for, up to the number of
   t.same(placeReplicas([], { brokers: three, replicationFactor: null }), [])
   t.end()
 })
+
+t.test('replicas and leaders are even within each topic, and replicas over all topics', t => {
+  const spread = (lists: readonly (readonly number[])[], ids: readonly number[]) => {
+    const counts = ids.map(id => lists.filter(list => list.includes(id)).length)
+    return Math.max(...counts) - Math.min(...counts)
+  }
+  const sizes = { orders: 3, payments: 12, small: 1, other: 1, events: 7 }
+  for (const ids of [
+    [1, 2, 3, 4],
+    [1, 2, 4],
+    [2, 3, 4, 5, 6],
+  ]) {
+    for (const factor of [1, 2, 3]) {
+      const from = Object.entries(sizes).flatMap(([topic, length]) =>
+        Array.from({ length }, (_, partition) => {
+          const replicas = Array.from({ length: factor }, (_, at) => ((partition + at) % 3) + 1)
+          return { topic, partition, replicas }
+        }),
+      )
+      const options = {
+        brokers: ids.map(nodeId => ({ nodeId, rack: null })),
+        replicationFactor: null,
+      }
+      const plan = placeReplicas(from, options)
+      const name = `${factor} replicas on ${ids}`
+      for (const topic of Object.keys(sizes)) {
+        const lists = plan.filter(each => each.topic === topic).map(each => each.replicas)
+        t.ok(spread(lists, ids) <= 1, `${topic}, ${name}`)
+        t.ok(
+          spread(
+            lists.map(list => list.slice(0, 1)),
+            ids,
+          ) <= 1,
+          `leaders of ${topic}, ${name}`,
+        )
+      }
+      t.ok(
+        spread(
+          plan.map(each => each.replicas),
+          ids,
+        ) <= 1,
+        name,
+      )
+    }
+  }
+  t.end()
+})

@@ -5,6 +5,7 @@ import http from 'node:http'
 import https from 'node:https'
 import type { FetchRequest, FetchResponse } from '../env.ts'
 import { NetError } from '../errors.ts'
+import { contextOf } from './tls-sockets.ts'
 
 export function fetchOnce(options: FetchRequest): Promise<FetchResponse> {
   const { url, method, headers = {}, body, maxBytes, timeoutMs } = options
@@ -13,20 +14,34 @@ export function fetchOnce(options: FetchRequest): Promise<FetchResponse> {
       reject(new NetError('EHTTP', `${method} ${withoutSecrets(url)} failed: ${reason}`, cause))
     const client = url.startsWith('https:') ? https : http
     const signal = AbortSignal.timeout(timeoutMs)
-    const request = client.request(url, { method, headers, signal, agent: false }, response => {
-      const chunks: Buffer[] = []
-      let bytes = 0
-      response.on('data', (chunk: Buffer) => {
-        bytes += chunk.length
-        chunks.push(chunk)
-        if (bytes > maxBytes)
-          request.destroy(new Error(`the answer has more than ${maxBytes} bytes`))
-      })
-      response.on('error', error => fail(error.message, error))
-      response.on('end', () => {
-        resolve({ status: response.statusCode ?? 0, body: Buffer.concat(chunks) })
-      })
-    })
+    const tls = options.tls === undefined ? {} : { secureContext: contextOf(options.tls) }
+    const request = client.request(
+      url,
+      { method, headers, signal, agent: false, ...tls },
+      response => {
+        const chunks: Buffer[] = []
+        let bytes = 0
+        response.on('data', (chunk: Buffer) => {
+          bytes += chunk.length
+          chunks.push(chunk)
+          if (bytes > maxBytes)
+            request.destroy(new Error(`the answer has more than ${maxBytes} bytes`))
+        })
+        response.on('error', error => fail(error.message, error))
+        response.on('end', () => {
+          const {
+            statusCode: status = 0,
+            headers: { location },
+          } = response
+          const isRedirect = status >= 300 && status < 400 && location !== undefined
+          resolve({
+            status,
+            body: Buffer.concat(chunks),
+            ...(isRedirect ? { redirect: location } : {}),
+          })
+        })
+      },
+    )
     request.on('error', error => {
       fail(signal.aborted ? `no answer in ${timeoutMs} ms` : error.message, error)
     })

@@ -80,7 +80,7 @@ t.test('the cluster and its quorum are described', async t => {
   t.match(await ok('quorum', 'status'), /NODE +ROLE +END +LAG +CAUGHT UP +DIRECTORY\n/)
   t.match(await run(['cluster', 'unregister', '2', '--yes']), {
     code: 1,
-    err: /broker 2 runs: stop it first/,
+    err: /Node 2 .*'weir quorum remove 2'.*broker 2 is still running: follow the steps/s,
   })
   t.match(await run(['quorum', 'remove', '9', '--yes']), { code: 1, err: /node 9 does not vote/ })
   t.match(await run(['quorum', 'add', '9']), { code: 1, err: /node 9 does not follow/ })
@@ -91,6 +91,7 @@ t.test('replicas move by a plan, which is only shown unless --execute', async t 
   await run(['produce', 'moving'], 'a\nb\nc\n')
   const shown = await run(['reassign', 'move', 'moving', '--to', '2-3'])
   t.match(shown.out, /TOPIC +PARTITION +FROM +TO +ADDS +REMOVES\nmoving +0 +1,2 /)
+  t.match(shown.err, /Replicas on broker 1: 2 -> 0, broker 2: 2 -> 2, broker 3: 0 -> 2\n/)
   t.match(shown.err, /Nothing was changed/)
   t.same(await replicasOf('moving'), [
     [1, 2],
@@ -240,6 +241,7 @@ t.test('kafka-configs changes whom it names, and says what is not there', async 
 // The last one: broker 3 stays away.
 t.test('replicas move while a broker is dead', async t => {
   await ok('topics', 'create', 'stuck', '--assignment', '1:2')
+  await ok('topics', 'create', 'alone', '--assignment', '3')
   const dead = weir.brokers.find(candidate => candidate.id === 3)
   await dead?.kill()
   const place = { topic: 'stuck', partition: 0 }
@@ -260,6 +262,21 @@ t.test('replicas move while a broker is dead', async t => {
   const replaced = ['reassign', 'move', 'away', '--to', '1-2', '--throttle', '50MB', '--execute']
   t.match(await run(replaced), { code: 0, err: /1 partition moves/ }, 'a dead broker is replaced')
   t.match(await run(['reassign', 'verify', '--wait']), { code: 0, out: /Nothing moves/ })
+})
+
+t.test('a move of a partition without a leader names the broker to start', async t => {
+  const reason = /Partition alone-0 has no leader, so it cannot move until you start broker 3\./
+  t.match((await run(['reassign', 'move', 'alone', '--to', '1', '--execute'])).err, reason)
+  t.match(await run(['reassign', 'verify']), { code: 1, err: reason })
+  await ok('reassign', 'cancel', 'alone')
+})
+
+t.test('--all plans every topic, including internal topics', async t => {
+  const names = (await ok('topics', 'list', '--internal', '--names')).trim().split('\n')
+  const plan = await ok('reassign', 'move', '--all', '--to', '1-2', '-r', '2', '--json')
+  const planned = JSON.parse(plan).partitions.map(({ topic }: { topic: string }) => topic)
+  t.same([...new Set(planned)].sort(), names.sort())
+  t.match((await run(['reassign', 'move', '*'])).err, /'\*' is not a valid topic name/)
 })
 
 t.test('who asks all brokers does not ask those that are away', async t => {

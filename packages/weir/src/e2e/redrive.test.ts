@@ -319,3 +319,17 @@ t.test('--max-returns skips records that came back too often', async t => {
     ['b 2'],
   )
 })
+
+t.test('weir consume prints dead-letter records, and no empty line for a note', async t => {
+  await createQueue('mixed')
+  await appendLetters('mixed', ['a'])
+  await byCommand('mixed')
+  await appendLetters('mixed', ['b', 'c'])
+  const consume = (...more: string[]) =>
+    weir('consume', 'dlq.mixed', '--from', 'earliest', '--exit', ...more)
+  const plain = await consume()
+  t.equal(plain.out, 'a\nb\nc\n')
+  t.equal(plain.err, 'weir: skipping the notes that a redrive wrote; --json shows them\n')
+  t.equal((await consume('--max', '2')).out, 'a\nb\n', 'notes do not count')
+  t.match((await consume('--json')).out, /weir-redriven/)
+})

@@ -6,7 +6,7 @@ import { type PlannedNode, reachableHost } from './plan-nodes.ts'
 /** `options` is what each command needs to connect, with a blank in front. */
 export function announceCluster(
   nodes: readonly PlannedNode[],
-  command: string,
+  { command, consoleUrl }: { readonly command: string; readonly consoleUrl: string | null },
   options = ` --bootstrap ${addressesOf(nodes)}`,
 ): void {
   process.stdout.write(readyLine(nodes))
@@ -14,6 +14,7 @@ export function announceCluster(
   process.stderr.write(
     `Try in another terminal: ${command} cluster describe${options}\n` +
       `                         ${command} topics create hello --replicas ${Math.min(3, nodes.length)}${options}\n` +
+      (consoleUrl === null ? '' : `Web console: ${consoleUrl}\n`) +
       'Ctrl-C stops the nodes.\n',
   )
 }

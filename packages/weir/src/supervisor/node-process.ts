@@ -5,6 +5,7 @@
 // (stop-with-parent.ts). It runs in a session of its own, so that Ctrl-C reaches only the
 // supervisor, which stops the nodes one by one.
 import { type ChildProcess, fork } from 'node:child_process'
+import { CLUSTER_STOPPING, type ConsoleMessage } from './node-messages.ts'
 import { RestartDelay } from './restart-delay.ts'
 
 export interface NodeProcessOptions {
@@ -31,6 +32,7 @@ export class NodeProcess {
   #child: ChildProcess | null = null
   #restart: NodeJS.Timeout | null = null
   #isStopping = false
+  #consoleUrl: string | null = null
 
   constructor(options: NodeProcessOptions) {
     this.#options = options
@@ -41,6 +43,22 @@ export class NodeProcess {
     return this.#child?.pid ?? null
   }
 
+  /** Null until the node has started, and if it has no web console. */
+  get consoleUrl(): string | null {
+    return this.#consoleUrl
+  }
+
+  /** Tells the node that all nodes are about to stop. Resolves when it has confirmed, or has exited. */
+  announceClusterStop(): Promise<void> {
+    const child = this.#child
+    if (!child?.connected) return Promise.resolve()
+    return new Promise(resolve => {
+      child.on('message', message => message === CLUSTER_STOPPING && resolve())
+      child.once('exit', () => resolve())
+      child.send(CLUSTER_STOPPING, error => error && resolve())
+    })
+  }
+
   start(): void {
     const { script, args } = this.#options
     const startedMs = performance.now()
@@ -49,11 +67,15 @@ export class NodeProcess {
       detached: true,
     })
     this.#child = child
+    child.on('message', ({ consoleUrl }: ConsoleMessage) => {
+      this.#consoleUrl = consoleUrl ?? this.#consoleUrl
+    })
     let output = ''
     child.stdout?.setEncoding('utf8').on('data', (text: string) => {
       if (output.includes('\n')) return
       output += text
-      if (output.includes('\n')) this.#options.onReady()
+      // The message with the console's address was sent earlier, but may be read later in this iteration.
+      if (output.includes('\n')) setImmediate(() => this.#options.onReady())
     })
     child.once('error', error => this.#onEnd(child, error.message, startedMs))
     child.once('exit', (code, signal) => {

@@ -13,7 +13,7 @@ export interface SupervisorOptions {
   /** The script and arguments that nodes are started with. */
   readonly script: string
   /** Prints the ready line when all nodes are ready. */
-  readonly announce: () => void
+  readonly announce: (consoleUrl: string | null) => void
   /** The interval of messages that name the nodes that are not ready yet. Default: 5 s. */
   readonly tellEveryMs?: number
 }
@@ -25,6 +25,8 @@ export interface SupervisedNode {
 
 /** The longest wait for one node to stop before the next one is stopped. */
 const PATIENCE_MS = 5_000
+/** The longest wait for the nodes to confirm that the cluster is stopping. */
+const CONFIRM_MS = 500
 
 /** Resolves to the exit code when all nodes have ended. */
 export async function supervise(options: SupervisorOptions): Promise<number> {
@@ -33,7 +35,7 @@ export async function supervise(options: SupervisorOptions): Promise<number> {
 
 class Supervisor {
   readonly #log: Logger
-  readonly #announce: () => void
+  readonly #announce: SupervisorOptions['announce']
   readonly #nodes: readonly NodeProcess[]
   readonly #waiting: Set<number>
   readonly #tellWaiting: NodeJS.Timeout
@@ -84,7 +86,7 @@ class Supervisor {
     } else if (this.#waiting.size === 0) {
       this.#isAnnounced = true
       clearInterval(this.#tellWaiting)
-      this.#announce()
+      this.#announce(this.#nodes.find(node => node.consoleUrl !== null)?.consoleUrl ?? null)
     }
   }
 
@@ -103,6 +105,8 @@ class Supervisor {
     this.#isEnding = true
     clearInterval(this.#tellWaiting)
     this.#log.info(`stopping ${this.#nodes.length} nodes on ${signal}; once more ends them at once`)
+    const confirmed = Promise.all(this.#nodes.map(node => node.announceClusterStop()))
+    await Promise.race([confirmed, sleep(CONFIRM_MS)])
     const stopping: Promise<void>[] = []
     for (const node of [...this.#nodes].reverse()) {
       const stop = node.stop()

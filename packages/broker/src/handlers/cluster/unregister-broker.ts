@@ -12,11 +12,13 @@ import type { RequestContext } from '../../server/request-context.ts'
 import type { ControllerServices } from '../services.ts'
 
 export async function handleUnregisterBroker(
-  { controller }: ControllerServices,
+  { controller, quorum }: ControllerServices,
   _context: RequestContext,
   { brokerId }: UnregisterBrokerRequest,
 ): Promise<UnregisterBrokerResponseInit> {
   const { error, message } = await controller.submit(active => active.brokers.unregister(brokerId))
+  // A node that still follows the metadata log becomes an observer again with its next request.
+  if (error === 'NONE') quorum().forgetObserver(brokerId)
   const errorMessage = error === 'NONE' ? null : (message ?? errorText(error))
   return { errorCode: errorCode(error), errorMessage }
 }

@@ -12,6 +12,7 @@ import { CommandError, UsageError } from '../../errors.ts'
 import { bootstrapOption, jsonOption, yesOption } from '../../options.ts'
 import { confirm } from '../../output/confirm.ts'
 import { printJson } from '../../output/json.ts'
+import { leaderlessText } from '../../reassign/leaderless.ts'
 
 export const unregisterBrokerCommand = defineCommand({
   positionals: {
@@ -34,9 +35,6 @@ export const unregisterBrokerCommand = defineCommand({
           `broker ${brokerId} is not in the cluster (see 'weir cluster describe')`,
         )
       }
-      if (!broker.isFenced) {
-        throw new CommandError(`broker ${brokerId} runs: stop it first, or it registers again`)
-      }
       const others = brokers.filter(({ nodeId, isFenced }) => nodeId !== brokerId && !isFenced)
       const left = await leftBehind(
         cluster,
@@ -44,6 +42,13 @@ export const unregisterBrokerCommand = defineCommand({
         others.map(({ nodeId }) => nodeId),
       )
       for (const note of left) void io.stderr.write(`${note}\n`)
+      if (!broker.isFenced) {
+        const advice =
+          left.length > 0
+            ? 'follow the steps above, and then stop it'
+            : 'it has no replicas, so you can stop it now'
+        throw new CommandError(`broker ${brokerId} is still running: ${advice}`)
+      }
       if (!args.yes) {
         await confirm(io, {
           warning: `This takes broker ${brokerId} out of the cluster.`,
@@ -65,14 +70,19 @@ async function leftBehind(
   otherIds: readonly number[],
 ): Promise<string[]> {
   const notes: string[] = []
-  const topics = (await listTopics(cluster))
-    .filter(({ partitions }) => partitions.some(({ replicas }) => replicas.includes(brokerId)))
-    .map(({ name }) => name)
+  const remaining = (await listTopics(cluster)).flatMap(({ name, partitions }) =>
+    partitions
+      .filter(({ replicas }) => replicas.includes(brokerId))
+      .map(({ partitionIndex }) => ({ topic: name, partition: partitionIndex })),
+  )
+  const topics = [...new Set(remaining.map(({ topic }) => topic))]
   if (topics.length > 0) {
     const move = `weir reassign move ${topics.join(' ')} --to ${otherIds.join()} --execute`
     notes.push(
       `Broker ${brokerId} still has replicas, which will be missing: '${move}' moves them.`,
     )
+    await cluster.retry(() => cluster.refreshMetadata(topics))
+    notes.push(...leaderlessText(cluster, remaining).split('\n').filter(Boolean))
   }
   // Apache Kafka with ZooKeeper has no quorum to ask.
   const { replicas } = await describeQuorum(cluster).catch(() => ({ replicas: [] }))

@@ -4,6 +4,8 @@ import {
   type Cluster,
   describeCluster,
   listReassignments,
+  listTopics,
+  partitionKey,
   type TopicInfo,
 } from '@weir/client'
 import { defineCommand } from '../../command.ts'
@@ -20,6 +22,7 @@ import {
 } from '../../options.ts'
 import { printJson } from '../../output/json.ts'
 import { renderTable } from '../../output/table.ts'
+import { leaderlessText } from '../../reassign/leaderless.ts'
 import {
   addedBy,
   movesBetween,
@@ -45,6 +48,11 @@ export const moveReplicasCommand = defineCommand({
   options: {
     ...bootstrapOption,
     ...jsonOption,
+    all: {
+      type: 'boolean',
+      default: false,
+      describe: 'Move all topics, including internal topics',
+    },
     to: {
       type: 'string',
       describe: 'Ids of the brokers that shall have the replicas, as in 1,2,5-7',
@@ -75,6 +83,7 @@ export const moveReplicasCommand = defineCommand({
   examples: [
     ['$0 reassign move orders', 'show the plan: spread over all brokers and racks'],
     ['$0 reassign move orders --to 2-4 --throttle 50MB --execute', 'do it, slowly'],
+    ['$0 reassign move --all --to 1-3 --execute', 'move everything off all other brokers'],
     ['$0 reassign move orders --replicas 3 --execute', 'more replicas of each partition'],
     ['$0 reassign move orders --json > plan.json', 'keep the plan, change it,'],
     ['$0 reassign move --plan plan.json --execute', 'and do that'],
@@ -86,16 +95,15 @@ export const moveReplicasCommand = defineCommand({
     const brokerIds = args.to === undefined ? null : parseNumbers(args.to, 'brokers')
     const bytesPerSecond =
       args.throttle === undefined ? null : parseBytes(args.throttle, '--throttle')
-    if (args.plan === undefined && args.topics.length === 0) {
-      throw new UsageError('say which topics to move, or --plan FILE')
-    }
-    if (args.plan !== undefined && args.topics.length > 0) {
-      throw new UsageError('--plan already says what to move')
+    const sources = [args.topics.length > 0, args.all, args.plan !== undefined]
+    if (sources.filter(Boolean).length !== 1) {
+      throw new UsageError('give exactly one of these: topics, --all or --plan FILE')
     }
     return await withCluster(io, args, async cluster => {
+      const texts = args.all ? (await listTopics(cluster)).map(({ name }) => name) : args.topics
       const planned =
         args.plan === undefined
-          ? await planTopics(cluster, { texts: args.topics, brokerIds, replicationFactor })
+          ? await planTopics(cluster, { texts, brokerIds, replicationFactor })
           : await readPlan(cluster, args.plan)
       const moves = movesBetween(planned.current, planned.wanted)
       if (args.execute && moves.length > 0) {
@@ -104,6 +112,10 @@ export const moveReplicasCommand = defineCommand({
       }
       if (args.json) printJson(io, planDocument(planned.wanted))
       else if (moves.length > 0) void io.stdout.write(renderTable(io.stdout, COLUMNS, moves))
+      if (!args.json && moves.length > 0) {
+        void io.stderr.write(`${loadText(planned)}\n`)
+      }
+      void io.stderr.write(leaderlessText(cluster, moves))
       void io.stderr.write(`${hint(moves, args.execute)}\n`)
       return 0
     })
@@ -118,6 +130,21 @@ const COLUMNS = [
   { title: 'ADDS', cell: (row: PlannedMove) => addedBy(row).join(',') },
   { title: 'REMOVES', cell: (row: PlannedMove) => removedBy(row).join(',') },
 ]
+
+/** The number of planned replicas on each broker, before and after. */
+function loadText({ current, wanted }: Planned): string {
+  const planned = new Set(wanted.map(partitionKey))
+  const before = current
+    .filter(each => planned.has(partitionKey(each)))
+    .flatMap(each => each.replicas)
+  const after = wanted.flatMap(each => each.replicas)
+  const count = (ids: readonly number[], nodeId: number): number =>
+    ids.filter(id => id === nodeId).length
+  const loads = [...new Set([...before, ...after])]
+    .sort((a, b) => a - b)
+    .map(nodeId => `broker ${nodeId}: ${count(before, nodeId)} -> ${count(after, nodeId)}`)
+  return `Replicas on ${loads.join(', ')}`
+}
 
 function hint(moves: readonly PlannedMove[], isExecuted: boolean): string {
   if (moves.length === 0) return 'Everything is there already.'

@@ -8,6 +8,7 @@ import { selectedPartitions } from '../../lookups/selected-partitions.ts'
 import { bootstrapOption, jsonOption } from '../../options.ts'
 import { printJson } from '../../output/json.ts'
 import { renderTable } from '../../output/table.ts'
+import { leaderlessText } from '../../reassign/leaderless.ts'
 import { type MoveProgress, movesUnderWay, PROGRESS_COLUMNS } from '../../reassign/progress.ts'
 import { type RemovedThrottle, removeThrottle } from '../../reassign/throttle.ts'
 import { parseTopicSelection } from '../../values/key-values.ts'
@@ -41,9 +42,17 @@ export const verifyReassignmentsCommand = defineCommand({
       const partitions =
         selections.length === 0 ? null : await selectedPartitions(cluster, selections)
       let moves = await movesUnderWay(cluster, partitions)
+      let reported = ''
+      const reportLeaderless = (): void => {
+        const text = leaderlessText(cluster, moves)
+        if (text !== reported) void io.stderr.write(text)
+        reported = text
+      }
+      reportLeaderless()
       while (args.wait && moves.length > 0 && !io.signal.aborted) {
         await cluster.env.clock.sleep(POLL_MS)
         moves = await movesUnderWay(cluster, partitions)
+        reportLeaderless()
       }
       // A broker's rate applies to all moves, so it stays until the last one is complete.
       const isAllDone =
