@@ -67,21 +67,21 @@ t.test('bad usage: exit code 2, one sentence, and where to read on', async t => 
     [['topics', 'create', 'a', '-p', '0'], /--partitions has to be a whole number/],
     [['topics', 'create', 'a', '-c', 'x'], /--config takes NAME=VALUE, not 'x'/],
     [['topics', 'list', '-b', 'a b'], /--bootstrap takes HOST:PORT/],
-    [['consume', 't', '--from', 'there'], /'there' is no place in a log/],
-    [['consume', 't', '-g', 'g', '--from', '5'], /--from is earliest or latest/],
+    [['consume', 't', '--from', 'there'], /'there' is not a position/],
+    [['consume', 't', '-g', 'g', '--from', '5'], /--from must be earliest or latest/],
     [['produce', 't', '-z', 'zip'], /compression.*choose from|compression/],
-    [['groups', 'reset-offsets', 'g', 't'], /say where to/],
+    [['groups', 'reset-offsets', 'g', 't'], /give the new position/],
     [['configs', 'get', 'orders'], /'orders' has no settings/],
     [['completion', 'tcsh'], /shell.*tcsh|tcsh/],
-    [['topics', 'describe'], /say which topics, or --under-replicated/],
+    [['topics', 'describe'], /name at least one topic, or pass --under-replicated/],
     [['reassign', 'move'], /give exactly one of these: topics, --all or --plan/],
     [['reassign', 'move', 't', '--plan', 'f'], /give exactly one of these/],
     [['reassign', 'move', 't', '--to', 'a'], /'a' is not a list of brokers/],
-    [['reassign', 'move', 't', '--throttle', 'fast'], /--throttle takes a size as in 50MB/],
-    [['reassign', 'cancel'], /say which topics, or --all/],
-    [['elect-leaders', 't', '--all'], /say which topics, or --all/],
-    [['cluster', 'unregister', 'x'], /brokers have numbers, not 'x'/],
-    [['quorum', 'add', 'x'], /nodes have numbers, not 'x'/],
+    [['reassign', 'move', 't', '--throttle', 'fast'], /--throttle takes a size such as 50MB/],
+    [['reassign', 'cancel'], /name at least one topic, or pass --all/],
+    [['elect-leaders', 't', '--all'], /name at least one topic, or pass --all/],
+    [['cluster', 'unregister', 'x'], /a broker id must be a number, not 'x'/],
+    [['quorum', 'add', 'x'], /a node id must be a number, not 'x'/],
     [['quorum', 'add', '1', '--controller-listen', 'a b'], /--controller-listen takes HOST:PORT/],
   ]
   for (const [words, expected] of cases) {
@@ -111,7 +111,7 @@ t.test('a broker that is not there: exit code 1 and what to do', async t => {
     t.equal(code, 1, words.join(' '))
     t.equal(
       err,
-      "weir: cannot connect to 127.0.0.1:1: nothing listens there. Start a broker with 'weir start', or name another address with --bootstrap.\n",
+      "weir: cannot connect to 127.0.0.1:1: the connection was refused. Start a broker with 'weir start', or name another address with --bootstrap.\n",
     )
   }
 })
@@ -119,7 +119,7 @@ t.test('a broker that is not there: exit code 1 and what to do', async t => {
 t.test('weir bench says when there is no broker, or no process to measure', async t => {
   const alone = await weir('bench', 'produce-one', '--seconds', '1')
   t.equal(alone.code, 1)
-  t.match(alone.err, /127\.0\.0\.1:1: nothing listens there\. Start a broker with 'weir start'/)
+  t.match(alone.err, /127\.0\.0\.1:1: connection refused\. Start a broker with 'weir start'/)
   for (const flag of [
     ['--seconds', 'x'],
     ['--seconds', '0'],
@@ -136,7 +136,7 @@ t.test('weir bench says when there is no broker, or no process to measure', asyn
 t.test('the doctor names the hop that fails', async t => {
   const { code, out } = await weir('doctor')
   t.equal(code, 1)
-  t.match(out, /^bad {2}bootstrap address 127\.0\.0\.1:1: nothing listens there\n/)
+  t.match(out, /^bad {2}bootstrap address 127\.0\.0\.1:1: the connection was refused\n/)
   const unknown = await weir('doctor', '-b', 'no-such-host.invalid:1')
   t.match(unknown.out, /cannot be resolved/)
 })
@@ -171,7 +171,7 @@ t.test("the doctor warns before a start with Apache Kafka's data", async t => {
   })
   const file = join(directory, 'server.properties')
   writeFileSync(file, `node.id=1\nlog.dirs=${directory.replaceAll('\\', '/')}\n`)
-  const refused = { code: 1, out: /bad .* has data of Apache Kafka[\s\S]*MirrorMaker/ }
+  const refused = { code: 1, out: /bad .* contains Apache Kafka's data[\s\S]*MirrorMaker/ }
   t.match(await weir('doctor', '--data-dir', directory), refused)
   t.match(await weir('doctor', '--config', file), refused)
 })
@@ -235,6 +235,6 @@ t.test('words from other programs do what was meant, or say how it is done here'
   t.match((await weir(...ofKafka)).err, /--replicas has to be a whole number/)
   t.match(await weir('produce', 'orders', 'hello'), {
     code: 2,
-    err: /hello: records come from standard input: 'echo hello \| weir produce TOPIC'/,
+    err: /hello: records are read from standard input, as in 'echo hello \| weir produce TOPIC'/,
   })
 })

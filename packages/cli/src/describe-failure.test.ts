@@ -8,8 +8,8 @@ t.test(
   async t => {
     const said = (isOfController: boolean) =>
       describeFailure(new ClientError('timeout', 'h:1 did not answer', { isOfController }))
-    t.match(said(true), /That takes an active controller: does a majority of the voters run/)
-    t.match(said(false), /Give it more time with --timeout/)
+    t.match(said(true), /This request needs an active controller: check that a majority/)
+    t.match(said(false), /Raise --timeout/)
   },
 )
 

@@ -4,26 +4,26 @@ import { DiskError, NetError, OperatorError } from '@weir/core'
 import { type ErrorName, KafkaError } from '@weir/protocol'
 import { CommandError } from './errors.ts'
 
-const MISSING_ACL = "'weir acls suggest USER', run by an administrator, tells which ACL is missing"
+const MISSING_ACL = "an administrator can find the missing ACL with 'weir acls suggest USER'"
 
 /** Advice for the error codes that users meet. */
 const ADVICE: ReadonlyMap<ErrorName, string> = new Map<ErrorName, string>([
-  ['UNKNOWN_TOPIC_OR_PARTITION', "see 'weir topics list' for what there is"],
+  ['UNKNOWN_TOPIC_OR_PARTITION', "'weir topics list' shows the existing topics"],
   ['TOPIC_AUTHORIZATION_FAILED', MISSING_ACL],
   ['GROUP_AUTHORIZATION_FAILED', MISSING_ACL],
   ['CLUSTER_AUTHORIZATION_FAILED', MISSING_ACL],
   ['TRANSACTIONAL_ID_AUTHORIZATION_FAILED', MISSING_ACL],
   [
     'SECURITY_DISABLED',
-    'everybody may do everything until the nodes start with authorizer.class.name=weir.authorizer and super.users',
+    'ACLs are not enforced until the nodes start with authorizer.class.name=weir.authorizer and super.users',
   ],
-  ['GROUP_ID_NOT_FOUND', "see 'weir groups list' for what there is"],
+  ['GROUP_ID_NOT_FOUND', "'weir groups list' shows the existing groups"],
   ['TOPIC_ALREADY_EXISTS', "choose another name, or change it with 'weir topics alter'"],
   ['NON_EMPTY_GROUP', 'stop its members first'],
   ['INVALID_CONFIG', "see 'weir configs explain NAME'"],
   [
     'MESSAGE_TOO_LARGE',
-    "raise it with 'weir configs set topic/NAME max.message.bytes=BYTES', or send less at once",
+    "raise the limit with 'weir configs set topic/NAME max.message.bytes=BYTES', or send smaller batches",
   ],
   ['NOT_ENOUGH_REPLICAS', "too few replicas are in sync: see 'weir topics describe'"],
   [
@@ -32,12 +32,12 @@ const ADVICE: ReadonlyMap<ErrorName, string> = new Map<ErrorName, string>([
   ],
   [
     'CORRUPT_MESSAGE',
-    "it is damaged on the broker's disk or was on the way: 'weir doctor --data-dir DIRECTORY' tells",
+    "the data was damaged on the broker's disk or in transit: check the disk with 'weir doctor --data-dir DIRECTORY'",
   ],
-  ['INVALID_REPLICATION_FACTOR', "see 'weir cluster describe' for the brokers there are"],
+  ['INVALID_REPLICATION_FACTOR', "'weir cluster describe' lists the brokers"],
   [
     'REQUEST_TIMED_OUT',
-    "'weir quorum status' tells whether there is an active controller, 'weir topics describe' which replicas are missing or lag",
+    "check for an active controller with 'weir quorum status', and for offline or lagging replicas with 'weir topics describe'",
   ],
   ['NOT_CONTROLLER', "there is no active controller: see 'weir quorum status'"],
   ['COORDINATOR_NOT_AVAILABLE', 'the coordinator is starting: try again'],
@@ -66,12 +66,12 @@ function describeClientError(error: ClientError): string {
     case 'connect':
       return `${error.message}. Start a broker with 'weir start', or name another address with --bootstrap.`
     case 'closed':
-      return `${error.message}. Is that a Kafka listener? One with encryption or a log-in takes --command-config; 'weir doctor --bootstrap ${error.address}' looks closer.`
+      return `${error.message}. Check that this is a Kafka listener. A listener with TLS or SASL needs --command-config. Run 'weir doctor --bootstrap ${error.address}' for details.`
     case 'timeout':
       if (error.isOfController) {
-        return `${error.message}. That takes an active controller: does a majority of the voters run?`
+        return `${error.message}. This request needs an active controller: check that a majority of the voters is running.`
       }
-      return `${error.message}. Give it more time with --timeout, or look closer with 'weir doctor'.`
+      return `${error.message}. Raise --timeout, or run 'weir doctor' for details.`
     case 'security':
     case 'unsupported':
     case 'unknown':

@@ -7,18 +7,19 @@ export const bootstrapOption = {
   bootstrap: {
     alias: 'b',
     type: 'string',
-    describe: 'Addresses to start from, HOST:PORT[,HOST:PORT] (or WEIR_BOOTSTRAP)',
+    describe: 'The bootstrap brokers, as HOST:PORT[,HOST:PORT] (or WEIR_BOOTSTRAP)',
     defaultDescription: DEFAULT_BOOTSTRAP,
     requiresArg: true,
   },
   'command-config': {
     type: 'string',
-    describe: 'A file of client settings: encryption, log-in, addresses (or WEIR_COMMAND_CONFIG)',
+    describe:
+      'A client properties file with TLS, SASL and address settings (or WEIR_COMMAND_CONFIG)',
     requiresArg: true,
   },
   timeout: {
     type: 'string',
-    describe: 'How long to try before giving up',
+    describe: 'The time limit for each request, including retries',
     defaultDescription: '10s',
     requiresArg: true,
   },
@@ -36,12 +37,12 @@ export const executeOption = {
   execute: {
     type: 'boolean',
     default: false,
-    describe: 'Do it; else only show what would happen',
+    describe: 'Apply the change; without this option the command only shows a preview',
   },
 } as const satisfies Record<string, Options>
 
 /** The output of a command that was called without `--execute`. */
-export const NOTHING_CHANGED = 'Nothing was changed: add --execute to do it.'
+export const NOTHING_CHANGED = 'Nothing was changed. Add --execute to apply the change.'
 
 /** For the syntax see `selectedPartitions`. */
 export const topicsPositional = {
@@ -50,6 +51,6 @@ export const topicsPositional = {
     array: true,
     default: [] as string[],
     defaultDescription: 'none',
-    describe: 'Topics, or TOPIC:PARTITIONS as in orders:0,3-5',
+    describe: 'Topics, or TOPIC:PARTITIONS, such as orders:0,3-5',
   },
 } as const

@@ -272,7 +272,8 @@ export class Cluster {
         throw new KafkaError(error, `topic '${name}': ${error}`)
       }
       const topic = this.#topics.get(name)
-      if (topic === undefined) throw new KafkaError('UNKNOWN_SERVER_ERROR', `no topic '${name}'`)
+      if (topic === undefined)
+        throw new KafkaError('UNKNOWN_SERVER_ERROR', `topic '${name}' does not exist`)
       return topic
     })
   }

@@ -139,7 +139,7 @@ export class Connection {
     if (version < floor) {
       throw new ClientError(
         'unsupported',
-        `${this.address} has ${api.name} ${range.minVersion}-${range.maxVersion}, which is too far from what this client has`,
+        `${this.address} supports ${api.name} versions ${range.minVersion}-${range.maxVersion}, and this client supports none of them`,
         this,
       )
     }
@@ -190,7 +190,7 @@ export class Connection {
         this.#fail(
           new ClientError(
             'timeout',
-            `${this.address} did not answer ${how.name} within ${timeoutMs} ms`,
+            `${this.address} did not respond to ${how.name} within ${timeoutMs} ms`,
             { address: this.address, isOfController: api.isOfController },
           ),
         )
@@ -224,7 +224,9 @@ export class Connection {
   }
 
   close(): void {
-    this.#fail(new ClientError('ended', `the connection to ${this.address} was closed here`, this))
+    this.#fail(
+      new ClientError('ended', `the client closed the connection to ${this.address}`, this),
+    )
   }
 
   #write<Q extends Fields, S extends Fields>(
@@ -243,14 +245,14 @@ export class Connection {
 
   #onData(chunk: Buffer): void {
     const isSound = this.#splitter.push(chunk, frame => this.#onFrame(frame))
-    if (!isSound) this.#fail(this.#closedError('it does not speak the Kafka protocol'))
+    if (!isSound) this.#fail(this.#closedError('it does not use the Kafka protocol'))
   }
 
   #onFrame(frame: Buffer): void {
     const request = this.#inFlight[0]
     const correlationId = frame.readInt32BE(0)
     if (request === undefined || request.correlationId !== correlationId) {
-      this.#fail(this.#closedError(`unexpected answer with correlation id ${correlationId}`))
+      this.#fail(this.#closedError(`unexpected response with correlation id ${correlationId}`))
       return
     }
     this.#inFlight.shift()
@@ -259,7 +261,7 @@ export class Connection {
       request.onFrame(frame)
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error
-      const what = `the answer to ${request.apiName} does not parse: ${error.message}`
+      const what = `the response to ${request.apiName} cannot be parsed: ${error.message}`
       const failure = this.#closedError(what, error)
       request.onError(failure)
       this.#fail(failure)
@@ -287,10 +289,10 @@ export class Connection {
 type ApiRange = ApiVersionRange & { readonly key: number; readonly name: string }
 
 const REASONS: ReadonlyMap<string, string> = new Map([
-  ['ECONNREFUSED', 'nothing listens there'],
+  ['ECONNREFUSED', 'connection refused'],
   ['ENOTFOUND', 'no such host'],
   ['EAI_AGAIN', 'the name cannot be resolved'],
-  ['ETIMEDOUT', 'no answer in time'],
+  ['ETIMEDOUT', 'the connection timed out'],
   ['EHOSTUNREACH', 'the host cannot be reached'],
   ['ENETUNREACH', 'the network cannot be reached'],
 ])

@@ -68,7 +68,7 @@ export async function sendToLeaders<P extends TopicPartition, R>(
     if (!(error instanceof KafkaError)) throw error
   }
   return requests.map(
-    request => outcomes.get(request) ?? failed(request, 'UNKNOWN_SERVER_ERROR', 'no answer'),
+    request => outcomes.get(request) ?? failed(request, 'UNKNOWN_SERVER_ERROR', 'no response'),
   )
 }
 

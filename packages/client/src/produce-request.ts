@@ -67,7 +67,7 @@ function topicKey(topic: TopicInfo, version: number): { name: string } | { topic
 
 function readAnswer(answer: Decoded<typeof produceApi.response>, what: string): ProduceAnswer {
   const partition = answer.responses[0]?.partitionResponses[0]
-  if (partition === undefined) throw new KafkaError('UNKNOWN_SERVER_ERROR', `${what}: no answer`)
+  if (partition === undefined) throw new KafkaError('UNKNOWN_SERVER_ERROR', `${what}: no response`)
   const error = errorOf(partition.errorCode, what, partition.errorMessage)
   if (error !== null) throw error
   return { baseOffset: partition.baseOffset, logAppendTimeMs: partition.logAppendTimeMs }

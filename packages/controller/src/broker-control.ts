@@ -118,7 +118,7 @@ export class BrokerControl {
     const isReplaced = hasLostDirectory && broker.directoryIds.length >= Math.max(2, had.length)
     // Perhaps a disk is not mounted. With fewer directories its records are given up.
     if (isReplaced && this.#hasOnlyReplica(brokerId)) {
-      const message = 'An empty data directory has taken the place of one with records.'
+      const message = 'A data directory that contained records is now empty.'
       return notRegistered(failure('INVALID_REGISTRATION', message))
     }
     // A broker that was unregistered and has replicas may have lost records. No registration has

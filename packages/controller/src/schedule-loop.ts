@@ -18,5 +18,5 @@ export function scheduleLoopProblem(
     next = image.topicConfigs(next).get(SCHEDULE_TO) ?? ''
   }
   if (next !== topic) return null
-  return `${SCHEDULE_TO}: records would come back for ever: ${[...path, next].join(' > ')}`
+  return `${SCHEDULE_TO}: scheduled records would loop forever: ${[...path, next].join(' > ')}`
 }

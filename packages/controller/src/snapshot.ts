@@ -76,7 +76,7 @@ export function readSnapshot(chunks: Iterable<Buffer>): Snapshot<Iterable<Metada
   const version = header.readUInt32BE(VERSION_AT)
   if (version !== FORMAT_VERSION) {
     throw new MetadataFormatError(
-      `metadata snapshot of format ${version}, known is ${FORMAT_VERSION}`,
+      `the metadata snapshot has format ${version}, but this version supports format ${FORMAT_VERSION}`,
     )
   }
   if (crc32c(header, 0, HEADER_CRC_AT) !== header.readUInt32BE(HEADER_CRC_AT)) {

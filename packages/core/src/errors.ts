@@ -6,10 +6,10 @@ const DISK_CODES: Readonly<Record<string, string>> = {
   EPERM: 'permission denied',
   EROFS: 'the file system is read-only',
   ENOSPC: 'the disk is full',
-  EDQUOT: 'the quota is used up',
+  EDQUOT: 'the disk quota is exceeded',
   ENOENT: 'no such file or directory',
-  ENOTDIR: 'a part of this path is a file',
-  EEXIST: 'there is a file of this name',
+  ENOTDIR: 'a part of this path is a file, not a directory',
+  EEXIST: 'a file with this name already exists',
   EMFILE: "too many open files, raise 'ulimit -n'",
   EIO: 'the disk failed',
 }

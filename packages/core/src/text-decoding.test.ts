@@ -33,7 +33,7 @@ t.test('Latin-1 is read where the format allows it, and else named with its line
 t.test('what is no text is told, whatever is allowed', t => {
   const picture = Buffer.from([0x89, 0x50, 0x4e, 0x47, 0, 0, 0, 1, 0xff, 0xfe, 0, 0x10])
   for (const legacy of ['latin1', 'refused'] as const) {
-    t.same(decodeText(picture, legacy), { kind: 'refused', reason: 'it is no text' })
+    t.same(decodeText(picture, legacy), { kind: 'refused', reason: 'it is not a text file' })
   }
   t.end()
 })

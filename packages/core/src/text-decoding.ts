@@ -54,13 +54,10 @@ export function decodeText(bytes: Uint8Array, legacy: 'latin1' | 'refused'): Dec
   return text.includes('\0') ? { kind: 'refused', reason: NO_TEXT } : { kind: 'text', text }
 }
 
-const NO_TEXT = 'it is no text'
+const NO_TEXT = 'it is not a text file'
 
 export function noUtf8(line: number): string {
-  return (
-    `line ${line} is not UTF-8, perhaps Latin-1 or another code page: save it as UTF-8 ` +
-    "('iconv -f LATIN1 -t UTF-8 FILE' converts)"
-  )
+  return `line ${line} is not UTF-8, and may be Latin-1 or another code page: convert the file, for example with 'iconv -f LATIN1 -t UTF-8 FILE'`
 }
 
 /** Counted from 1. A line feed is never part of another character. */

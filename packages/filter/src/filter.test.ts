@@ -73,9 +73,9 @@ t.test('what is no filter is told in a sentence', async t => {
   for (const [text, message] of [
     ['status = 5', /use key, value\.status or header\.status/],
     ['"open', /quote is missing/],
-    ['(a', /end is missing/],
-    ['a)', /not expected/],
-    ['value.a =', /end is missing/],
+    ['(a', /is incomplete/],
+    ['a)', /unexpected/],
+    ['value.a =', /is incomplete/],
     ['= 5', /field is missing/],
   ] as const) {
     t.throws(() => parseFilter(text), message)

@@ -51,7 +51,7 @@ export function parseFilter(text: string): Filter {
   const parser = new Parser(tokens)
   const filter = parser.either()
   const rest = parser.peek()
-  if (rest !== undefined) throw new FilterError(`'${rest.text}' is not expected there`)
+  if (rest !== undefined) throw new FilterError(`unexpected '${rest.text}'`)
   return filter
 }
 
@@ -111,7 +111,7 @@ class Parser {
       if (this.#next().kind !== ')') throw new FilterError("a ')' is missing")
       return inner
     }
-    if (token.kind === ')') throw new FilterError("there is no '(' for a ')'")
+    if (token.kind === ')') throw new FilterError("a ')' has no matching '('")
     if (token.kind === 'operator')
       throw new FilterError(`a field is missing before '${token.text}'`)
     if (this.peek()?.kind !== 'operator' || token.kind === 'quoted') {
@@ -134,7 +134,7 @@ class Parser {
 
   #next(): Token {
     const token = this.#tokens[this.#at++]
-    if (token === undefined) throw new FilterError('the end is missing')
+    if (token === undefined) throw new FilterError('the filter is incomplete')
     return token
   }
 
@@ -154,7 +154,7 @@ function fieldOf(name: string): { of: 'key' | 'value' | 'header'; path: readonly
   if (name.startsWith('header.')) return { of: 'header', path: [name.slice('header.'.length)] }
   const [of, ...path] = name.split('.')
   if (of === 'key' || of === 'value') return { of, path }
-  throw new FilterError(`'${name}' is no field: use key, value.${name} or header.${name}`)
+  throw new FilterError(`'${name}' is not a field: use key, value.${name} or header.${name}`)
 }
 
 /**

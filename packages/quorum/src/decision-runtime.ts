@@ -18,8 +18,8 @@ export class NotLeaderError extends Error {
   readonly mayStillCommit: boolean
 
   constructor(leaderId: number | null, mayStillCommit: boolean) {
-    const who = leaderId === null ? 'no leader is known' : `node ${leaderId} leads`
-    super(`this node does not lead the quorum: ${who}`)
+    const who = leaderId === null ? 'no leader is known' : `node ${leaderId} is the leader`
+    super(`this node is not the quorum leader: ${who}`)
     this.name = 'NotLeaderError'
     this.leaderId = leaderId
     this.mayStillCommit = mayStillCommit

@@ -63,7 +63,7 @@ export class VoterChanges {
       timeoutMs,
       changes: [{ kind: 'remove', member }],
       isDone: ({ members }) => !members.some(one => one.id === id),
-      waitsFor: 'a majority to take the change over',
+      waitsFor: 'a majority to commit the change',
     })
   }
 
@@ -79,7 +79,7 @@ export class VoterChanges {
       timeoutMs,
       changes: [{ kind: 'add-voter', member }],
       isDone: hasMoved,
-      waitsFor: 'a majority to take the change over',
+      waitsFor: 'a majority to commit the change',
     })
   }
 
@@ -116,13 +116,13 @@ export class VoterChanges {
         return {
           kind: 'refused',
           reason: 'not-leader',
-          message: 'the leader has changed meanwhile',
+          message: 'the leader changed during the request',
         }
       if (clock.monotonicMs() >= deadlineMs)
         return {
           kind: 'refused',
           reason: 'timeout',
-          message: `no answer in ${wanted.timeoutMs} ms; waiting for ${wanted.waitsFor}`,
+          message: `timed out after ${wanted.timeoutMs} ms while waiting for ${wanted.waitsFor}`,
         }
       await clock.sleep(RETRY_MS)
     }
@@ -134,7 +134,7 @@ export class VoterChanges {
     switch (outcome.reason) {
       case 'not-leader':
       case 'transferring':
-        return { kind: 'refused', reason: 'not-leader', message: 'this node does not lead' }
+        return { kind: 'refused', reason: 'not-leader', message: 'this node is not the leader' }
       case 'invalid-change': {
         const message = this.#driver.changeRefusal(change) ?? 'the membership has changed'
         return { kind: 'refused', reason: 'invalid', message }

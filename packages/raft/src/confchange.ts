@@ -70,7 +70,7 @@ function refusal(membership: Membership, change: MemberChange): string | null {
   const { id, directoryId } = change.member
   const known = membership.members.find(member => member.id === id)
   if (change.kind === 'remove') return known === undefined ? `node ${id} is not a member` : null
-  if (!Number.isSafeInteger(id) || id < 0) return `node id ${id} is not a number from 0 on`
+  if (!Number.isSafeInteger(id) || id < 0) return `node id ${id} is not a non-negative integer`
   if (known !== undefined) {
     if (known.directoryId === directoryId || directoryId === '' || known.directoryId === '')
       return null
@@ -129,7 +129,7 @@ function differences(before: readonly number[], after: ReadonlySet<number>): num
 /** Applies `change` to `membership`. Never throws, since changes come from operators. */
 export function changeMembership(membership: Membership, change: ConfigChange): ChangeOutcome {
   if (change.changes.length === 0) return leaveJoint(membership)
-  if (isJoint(membership)) return invalid('a joint configuration is under way')
+  if (isJoint(membership)) return invalid('a joint configuration is in progress')
   const ids = new Set(change.changes.map(one => one.member.id))
   if (ids.size !== change.changes.length) return invalid('a node is named twice')
   for (const one of change.changes) {

@@ -248,6 +248,6 @@ function parseProtoText(text: string): ProtoFile {
 }
 
 function otherType(reader: Schema, writer: Schema): Incompatibility[] {
-  const message = `the schema is ${reader.type}, that of the data ${writer.type}`
+  const message = `the schema is ${reader.type}, but the writer's schema is ${writer.type}`
   return [{ path: '/', rule: 'schema type', message }]
 }

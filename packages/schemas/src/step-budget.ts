@@ -4,7 +4,7 @@
 /** The comparison was given up: its result is unknown. */
 export class BudgetError extends Error {
   constructor() {
-    super('the comparison has used up its steps')
+    super('the comparison exceeded its step limit')
     this.name = 'BudgetError'
   }
 }

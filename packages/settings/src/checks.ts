@@ -54,11 +54,11 @@ const CONSUMER_ASSIGNORS: ReadonlyMap<string, string> = new Map([
 
 export function consumerAssignorsProblem(text: string): string | null {
   const elements = splitList(text)
-  if (elements.length === 0) return 'there has to be one assignor at least'
+  if (elements.length === 0) return 'at least one assignor is required'
   const unknown = elements.find(each => !CONSUMER_ASSIGNORS.has(each))
   return unknown === undefined
     ? null
-    : `'${unknown}' is neither uniform nor range; classes of the JVM cannot be loaded`
+    : `'${unknown}' is neither uniform nor range, and Weir cannot load Java classes`
 }
 
 /** The short names in a list that passed the check, without repetition. */
@@ -77,7 +77,7 @@ export function streamsAssignorsProblem(text: string): string | null {
   const unknown = splitList(text).find(each => !/^(sticky|.*\.StickyTaskAssignor)$/.test(each))
   return unknown === undefined
     ? null
-    : `'${unknown}' is not a known task assignor; there is 'sticky'`
+    : `'${unknown}' is not a known task assignor; the only one is 'sticky'`
 }
 
 export function repeatedElementsProblem(text: string): string | null {
@@ -88,7 +88,7 @@ export function repeatedElementsProblem(text: string): string | null {
 export function deadLetterTopicProblem(text: string): string | null {
   if (text.startsWith('__')) return `Dead letter queue topic name '${text}' cannot start with '__'`
   if (text === '' || /^[a-zA-Z0-9._-]{1,249}$/.test(text)) return null
-  return `'${text}' is not the name of a topic`
+  return `'${text}' is not a valid topic name`
 }
 
 export function protocolMapProblem(text: string): string | null {
@@ -113,14 +113,14 @@ export function tokenLoginProblem(text: string): string | null {
 
 function ownClassProblem(text: string, name: string): string | null {
   if (text === '' || text.endsWith(`.${name}`)) return null
-  return `only ${name} has its like here, classes of the JVM cannot be loaded`
+  return `only ${name} is built in, and Weir cannot load Java classes`
 }
 
 const AUTHORIZERS = ['weir.authorizer', 'org.apache.kafka.metadata.authorizer.StandardAuthorizer']
 
 export function authorizerProblem(text: string): string | null {
   if (text === '' || AUTHORIZERS.includes(text)) return null
-  return `'${text}' is none of ${AUTHORIZERS.join(', ')}`
+  return `'${text}' is not one of ${AUTHORIZERS.join(', ')}`
 }
 
 /** A name may contain whatever a certificate's does, but for the semicolon between two of them. */
@@ -165,7 +165,7 @@ const TOPIC_NAME = /^[a-zA-Z0-9._-]{1,249}$/
 
 export function scheduleProblem(text: string): string | null {
   const isLegal = TOPIC_NAME.test(text) && text !== '.' && text !== '..' && !text.startsWith('__')
-  return text === '' || isLegal ? null : `'${text}' is not the name of a topic for records`
+  return text === '' || isLegal ? null : `'${text}' is not a valid name of a non-internal topic`
 }
 
 const HEADER = /^header:(.+)$/

@@ -35,10 +35,10 @@ export function nodeProblems(settings: BrokerSettings): string[] {
   const nodeId = settings.get('node.id')
   const brokerId = settings.get('broker.id')
   if (settings.isSet('broker.id') && brokerId !== nodeId) {
-    problems.push(`broker.id is ${brokerId} and node.id is ${nodeId}: set node.id alone`)
+    problems.push(`broker.id is ${brokerId} and node.id is ${nodeId}: set only node.id`)
   }
   if (settings.get('process.roles').length === 0) {
-    problems.push('process.roles is empty: say broker, controller or both')
+    problems.push('process.roles is empty: set it to broker, controller or both')
   }
   const directories = dataDirectories(settings)
   if (directories.length === 0) problems.push('log.dirs names no data directory')
@@ -99,7 +99,9 @@ function listenerProblems(settings: BrokerSettings): string[] {
   problems.push(...protocolProblems(settings), ...interBrokerProblems(settings))
   if (settings.get('listeners').length === 0) {
     const isController = !settings.get('process.roles').includes('broker')
-    const advice = isController ? ': a controller alone takes --controller-listen HOST:PORT' : ''
+    const advice = isController
+      ? ': a node that is only a controller needs --controller-listen HOST:PORT'
+      : ''
     problems.push(`listeners names no address${advice}`)
   }
   return problems
@@ -126,7 +128,7 @@ function orderProblems(settings: BrokerSettings): string[] {
     const a = Number(settings.get(low))
     const b = Number(settings.get(high))
     if (order === '<' ? a < b : a <= b) continue
-    problems.push(`${low} (${a}) has to be ${order === '<' ? 'below' : 'at most'} ${high} (${b})`)
+    problems.push(`${low} (${a}) must be ${order === '<' ? 'below' : 'at most'} ${high} (${b})`)
   }
   return problems
 }

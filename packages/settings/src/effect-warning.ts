@@ -25,5 +25,5 @@ function floorWarning(row: SettingRow, text: string): string | null {
   if (floor === undefined || !(Number(text) < floor)) return null
   const parsed = parseSetting(row, text)
   if (parsed.kind === 'invalid' || parsed.value === Number(text)) return null
-  return `${key}=${text.trim()} counts as ${parsed.value} ${unit}`.trimEnd()
+  return `${key}=${text.trim()} is raised to the minimum of ${parsed.value} ${unit}`.trimEnd()
 }

@@ -38,22 +38,22 @@ export function exposureProblems(settings: BrokerSettings): Exposure[] {
   const open = reachable.filter(({ name }) => mayEverything && isOpen(settings, name))
   if (open.length > 0) {
     problems.push({
-      what: `anybody who reaches ${addressesOf(open)} may read, write and delete everything: nobody has to log in there`,
+      what: `no authentication is required on ${addressesOf(open)}, so anyone who can connect can read, write and delete all data`,
       advice:
-        "Start with 'weir start --secure', which sets up encryption and a log-in, or listen on 127.0.0.1.",
+        "Start with 'weir start --secure', which enables TLS and authentication, or listen on 127.0.0.1.",
     })
   }
   const readable = reachable.filter(({ name }) => sendsPasswords(settings, name))
   if (readable.length > 0) {
     problems.push({
-      what: `passwords of PLAIN go to ${addressesOf(readable)} in the clear`,
-      advice: 'Let that listener speak SASL_SSL, or offer only SCRAM there.',
+      what: `PLAIN passwords are sent to ${addressesOf(readable)} in plaintext`,
+      advice: 'Use SASL_SSL for that listener, or enable only SCRAM on it.',
     })
   }
   for (const { name } of reachable.filter(each => trustsStrangers(settings, each.name))) {
     problems.push({
-      what: `listener ${name} takes client certificates of every public authority: ssl.truststore.location is not set`,
-      advice: 'Name the file there that has the authority of your clients.',
+      what: `listener ${name} accepts client certificates from every public certificate authority, because ssl.truststore.location is not set`,
+      advice: 'Set it to the file that contains the certificate authority of your clients.',
     })
   }
   return [...problems, ...hiddenConsole(settings), ...anonymousNodes(settings)]
@@ -92,9 +92,9 @@ function hiddenConsole(settings: BrokerSettings): Exposure[] {
   if (isSecure || settings.get('weir.console.plain.login')) return []
   return [
     {
-      what: `other machines see nothing in the web console at ${settings.get('weir.http.listen')} and cannot log in there: Kafka's listeners take clients of this machine only`,
+      what: `the web console at ${settings.get('weir.http.listen')} shows no data and allows no login from other machines, because the Kafka listeners accept only local clients`,
       advice:
-        "Set weir.http.security.protocol=SSL, or weir.console.plain.login=true behind a proxy with TLS; 'weir console --print' gives the log-in.",
+        "Set weir.http.security.protocol=SSL, or weir.console.plain.login=true behind a TLS proxy. 'weir console --print' prints a login link.",
     },
   ]
 }
@@ -123,14 +123,14 @@ function anonymousNodes(settings: BrokerSettings): Exposure[] {
   const open = [...new Set(between)].filter(name => isOpen(settings, name))
   if (open.length === 0) return []
   const where = `listener${open.length > 1 ? 's' : ''} ${open.join(' and ')}`
-  const advice = `Let ${where} speak SSL with ssl.client.auth=required, or SASL_SSL.`
+  const advice = `Use SASL_SSL for ${where}, or SSL with ssl.client.auth=required.`
   if (superUsers(settings.get('super.users')).has(ANONYMOUS)) {
-    const what = `nodes do not log in on ${where}, and ${ANONYMOUS} is a super user: there anybody may do everything, whatever the ACLs say`
+    const what = `nodes do not authenticate on ${where}, and ${ANONYMOUS} is a super user, so anyone who can connect bypasses the ACLs`
     return [{ what, advice }]
   }
   if (isAlone) return []
   const since = settings.get('allow.everyone.if.no.acl.found') ? ' once the cluster has an ACL' : ''
-  const what = `nodes do not log in on ${where}: to each other they are ${ANONYMOUS}, who is no super user, so they refuse each other${since}`
+  const what = `nodes do not authenticate on ${where} and appear as ${ANONYMOUS}, which is not a super user, so their requests to each other are denied${since}`
   return [{ what, advice }]
 }
 

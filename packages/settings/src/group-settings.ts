@@ -114,11 +114,11 @@ function queueProblem(overrides: Overrides, broker: BrokerSettings): string | nu
   }
   const hasLimit = groupValue('weir.share.fair.max.in.flight', overrides, broker) > 0
   if (hasLimit && groupValue('weir.share.fair.by', overrides, broker) === 'none') {
-    return 'weir.share.fair.max.in.flight needs weir.share.fair.by, which says whose records are counted'
+    return 'weir.share.fair.max.in.flight needs weir.share.fair.by, which defines the tenants'
   }
   const paused = groupValue('weir.share.paused', overrides, broker).filter(each => each !== '*')
   if (paused.length > 0 && groupValue('weir.share.fair.by', overrides, broker) === 'none') {
-    return `weir.share.paused names '${paused[0]}': tenants need weir.share.fair.by; * pauses the group`
+    return `weir.share.paused names the tenant '${paused[0]}', but weir.share.fair.by is not set; use * to pause the whole group`
   }
   return null
 }

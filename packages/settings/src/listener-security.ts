@@ -37,7 +37,7 @@ export function securityProblems(settings: BrokerSettings, listener: string): st
   const problems: string[] = []
   if (hasTls(protocol)) problems.push(...tlsProblems(settings, listener))
   if (hasLogin(protocol)) problems.push(...loginProblems(settings, listener))
-  return problems.map(problem => `listener ${listener} speaks ${protocol}, but ${problem}`)
+  return problems.map(problem => `listener ${listener} uses ${protocol}, but ${problem}`)
 }
 
 /**
@@ -55,7 +55,7 @@ export function protocolProblems(settings: BrokerSettings): string[] {
     .filter(name => !protocols.has(name))
     .map(
       name =>
-        `listener.security.protocol.map does not say what listener ${name} speaks: add ${name}:SSL, or another of PLAINTEXT, SASL_PLAINTEXT and SASL_SSL`,
+        `listener.security.protocol.map has no protocol for listener ${name}: add ${name}:SSL, or use PLAINTEXT, SASL_PLAINTEXT or SASL_SSL`,
     )
 }
 
@@ -66,12 +66,12 @@ export function interBrokerProblems(settings: BrokerSettings): string[] {
   const wanted = settings.get('inter.broker.listener.name')?.toUpperCase()
   if (wanted !== undefined) {
     if (clients.some(({ name }) => name === wanted)) return []
-    return [`inter.broker.listener.name is ${wanted}, which listeners does not have`]
+    return [`inter.broker.listener.name is ${wanted}, which is not in listeners`]
   }
   const protocol = settings.get('security.inter.broker.protocol')
   const isMissing = clients.every(({ name }) => securityProtocolOf(settings, name) !== protocol)
   if (!isMissing || !settings.isSet('security.inter.broker.protocol')) return []
-  return [`security.inter.broker.protocol is ${protocol}, which no listener speaks`]
+  return [`security.inter.broker.protocol is ${protocol}, but no listener uses that protocol`]
 }
 
 function tlsProblems(settings: BrokerSettings, listener: string): string[] {
@@ -106,7 +106,9 @@ function loginProblems(settings: BrokerSettings, listener: string): string[] {
     for (const key of needed) {
       const value = settings.forListener(listener, key, 'OAUTHBEARER')
       if (value === null || value.length === 0) {
-        problems.push(`${key} is not set, without which tokens of others would be good here`)
+        problems.push(
+          `${key} is not set, so tokens that were issued for other services would be accepted`,
+        )
       }
     }
   }

@@ -27,7 +27,7 @@ t.test('a file of the days of ZooKeeper is taken, with one warning for all that 
   t.equal(settings.get('num.partitions'), 3)
   t.same(warnings, [
     'zookeeper.connect, log.message.format.version, inter.broker.protocol.version, ' +
-      'confluent.license.topic.replication.factor: no meaning here any more, ignored (f)',
+      'ignoring obsolete settings: confluent.license.topic.replication.factor (f)',
   ])
   t.end()
 })
@@ -37,16 +37,19 @@ t.test('settings that were replaced are taken as their successors, unless those 
   const { settings, warnings } = loadSettings(file(...old))
   t.same(settings.get('listeners'), ['PLAINTEXT://10.0.0.1:9192'])
   t.same(settings.get('advertised.listeners'), ['PLAINTEXT://kafka:9192'])
-  t.match(warnings[0], /^host\.name, port, advertised\.host\.name: .* taken as listeners=PLAIN/)
+  t.match(warnings[0], /^host\.name, port, advertised\.host\.name: .* treated as listeners=PLAIN/)
   const both = loadSettings(file('listeners=PLAINTEXT://:9092', 'port=1'))
   t.same(both.settings.get('listeners'), ['PLAINTEXT://:9092'])
-  t.match(both.warnings[0], /^port: of an older release, ignored, as listeners is set/)
+  t.match(
+    both.warnings[0],
+    /^port: from an older Kafka release, ignored because listeners is set/,
+  )
   t.end()
 })
 
 t.test('a name that nobody knows is a warning in a file, and an error where it is typed', t => {
   const { warnings } = loadSettings(file('event.logger.exporter=1'))
-  t.match(warnings, [/^event\.logger\.exporter is no setting of Kafka or Weir, ignored.* \(f:1\)$/])
+  t.match(warnings, [/^event\.logger\.exporter is not a setting of Kafka or Weir and is ignored.* \(f:1\)$/])
   t.throws(
     () => loadSettings({ assignments: ['event.logger.exporter=1'] }),
     /unknown setting event/,
@@ -79,7 +82,7 @@ t.test('the environment of the container images counts, below our own variables'
   t.equal(settings.get('log.retention.hours'), 24)
   t.equal(settings.get('max.connections'), 6)
   t.same(settings.get('listeners'), ['PLAINTEXT://127.0.0.1:9092'])
-  t.match(warnings, [/^KAFKA_JMX_OPTS: .* WEIR_NUM_PARTITIONS/, /^zookeeper\.connect: no meaning/])
+  t.match(warnings, [/^KAFKA_JMX_OPTS: .* WEIR_NUM_PARTITIONS/, /^ignoring obsolete settings: zookeeper\.connect/])
   t.equal(warnings.length, 2)
   t.end()
 })
@@ -100,7 +103,7 @@ t.test('one note, and no warning, names what Kafka ships with and nobody misses 
   })
   t.same(warnings, [])
   t.same(notes, [
-    'without an effect here, and harmless: num.recovery.threads.per.data.dir, ssl.keystore.type, ' +
+    'these settings have no effect in Weir and can be ignored: num.recovery.threads.per.data.dir, ssl.keystore.type, ' +
       'listener.name.outside.ssl.truststore.type, KAFKA_HEAP_OPTS, KAFKA_LOG4J_ROOT_LOGLEVEL',
   ])
   t.same(loadSettings(file('num.network.threads=3')).notes, [])
@@ -166,7 +169,7 @@ t.test('-1 is no limit, and a pause of 0 ms does not keep a loop busy', t => {
   })
   t.equal(settings.get('connections.max.idle.ms'), Number.POSITIVE_INFINITY)
   t.equal(settings.get('log.flush.offset.checkpoint.interval.ms'), 100)
-  t.match(warnings, [/^log\.flush\.offset\.checkpoint\.interval\.ms=0 counts as 100 ms/])
+  t.match(warnings, [/^log\.flush\.offset\.checkpoint\.interval\.ms=0 is raised to the minimum of 100 ms/])
   t.end()
 })
 
@@ -174,7 +177,7 @@ t.test('assignors are known by the names of their classes, too, and others refus
   const of = (value: string) => loadSettings({ assignments: [`group.consumer.assignors=${value}`] })
   t.doesNotThrow(() => of('org.apache.kafka.coordinator.group.assignor.RangeAssignor,uniform'))
   t.throws(() => of('org.example.Mine'), /'org\.example\.Mine' is neither uniform nor range/)
-  t.throws(() => of(''), /one assignor at least/)
+  t.throws(() => of(''), /at least one assignor/)
   t.end()
 })
 

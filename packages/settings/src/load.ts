@@ -134,7 +134,8 @@ class Loading {
       throw new OperatorError(this.#problems.slice(0, MAX_PROBLEMS_SHOWN).join('\n'))
     }
     const names = [...this.#harmless].join(', ')
-    const notes = names === '' ? [] : [`without an effect here, and harmless: ${names}`]
+    const notes =
+      names === '' ? [] : [`these settings have no effect in Weir and can be ignored: ${names}`]
     return { settings, warnings: this.#warnings, notes }
   }
 
@@ -143,14 +144,16 @@ class Loading {
     for (const [key, value] of successors(this.#replaced)) {
       const isSet = this.#values.has(key)
       if (!isSet) this.add(key, value, old)
-      const outcome = isSet ? `ignored, as ${key} is set` : `taken as ${key}=${shown(key, value)}`
-      this.#warnings.push(`${old}: of an older release, ${outcome}`)
+      const outcome = isSet
+        ? `ignored because ${key} is set`
+        : `treated as ${key}=${shown(key, value)}`
+      this.#warnings.push(`${old}: from an older Kafka release, ${outcome}`)
     }
   }
 
   #warnOfRetired(): void {
     for (const [where, keys] of this.#retired) {
-      this.#warnings.push(`${keys.join(', ')}: no meaning here any more, ignored (${where})`)
+      this.#warnings.push(`ignoring obsolete settings: ${keys.join(', ')} (${where})`)
     }
   }
 
@@ -166,15 +169,13 @@ class Loading {
     }
     if (key.startsWith('listener.name.')) {
       this.#problems.push(
-        `${key} is no setting of a listener: those are ssl.* and sasl.*, behind listener.name.NAME. (${where})`,
+        `${key} is not a listener setting: only ssl.* and sasl.* settings can follow listener.name.NAME. (${where})`,
       )
       return
     }
     const [brokerKey] = topicRow(key)?.brokerKeys ?? []
     if (brokerKey !== undefined) {
-      this.#problems.push(
-        `${key} is a topic setting, its default is set by ${brokerKey} (${where})`,
-      )
+      this.#problems.push(`${key} is a topic setting; set its default with ${brokerKey} (${where})`)
       return
     }
     const known = [...brokerRows()].map(row => row.key)
@@ -182,7 +183,10 @@ class Loading {
     const hint = near === null ? '' : `, did you mean ${near}?`
     if (TYPED.has(where) || (near !== null && isTypo(key, near))) {
       this.#problems.push(`unknown setting ${key}${hint} (${where})`)
-    } else this.#warnings.push(`${key} is no setting of Kafka or Weir, ignored${hint} (${where})`)
+    } else
+      this.#warnings.push(
+        `${key} is not a setting of Kafka or Weir and is ignored${hint} (${where})`,
+      )
   }
 }
 

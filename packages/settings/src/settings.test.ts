@@ -138,19 +138,19 @@ const WRONG: [string, Parameters<typeof loadSettings>[0], RegExp][] = [
   [
     'a topic setting in the file',
     { assignments: ['retention.ms=1'] },
-    /^retention\.ms is a topic setting, its default is set by log\.retention\.ms/,
+    /^retention\.ms is a topic setting; set its default with log\.retention\.ms/,
   ],
   ['a bad number', { environment: { WEIR_NUM_PARTITIONS: 'many' } }, /Not a number of type INT/],
   ['a bad assignment', { assignments: ['oops'] }, /--set takes KEY=VALUE/],
   [
     'tiered storage',
     { assignments: ['remote.log.storage.system.enable=true'] },
-    /not supported, there is no tiered storage/,
+    /not supported, Weir has no tiered storage/,
   ],
   [
     'an authorizer',
     { assignments: ['authorizer.class.name=org.example.Any'] },
-    /'org.example.Any' is none of weir.authorizer, org/,
+    /'org.example.Any' is not one of weir.authorizer, org/,
   ],
   [
     'a super user without a type',
@@ -165,27 +165,27 @@ const WRONG: [string, Parameters<typeof loadSettings>[0], RegExp][] = [
   [
     'a setting that no listener has',
     { assignments: ['listener.name.x.log.dirs=1'] },
-    /listener\.name\.x\.log\.dirs is no setting of a listener/,
+    /listener\.name\.x\.log\.dirs is not a listener setting/,
   ],
   [
     'a listener that the protocol map forgets',
     { assignments: ['listeners=INSIDE://:9092'] },
-    /^listener\.security\.protocol\.map does not say what listener INSIDE speaks: add INSIDE:SSL/,
+    /^listener\.security\.protocol\.map has no protocol for listener INSIDE: add INSIDE:SSL/,
   ],
   [
     'a controller in the clear beside encrypted clients',
     { assignments: ['listeners=SSL://:9093', 'ssl.keystore.location=/k'] },
-    /^listener\.security\.protocol\.map does not say what listener CONTROLLER speaks/,
+    /^listener\.security\.protocol\.map has no protocol for listener CONTROLLER/,
   ],
   [
     'a listener for brokers that is not there',
     { assignments: ['inter.broker.listener.name=INSIDE'] },
-    /inter\.broker\.listener\.name is INSIDE, which listeners does not have/,
+    /inter\.broker\.listener\.name is INSIDE, which is not in listeners/,
   ],
   [
     'a protocol for brokers that no listener speaks',
     { assignments: ['security.inter.broker.protocol=SASL_SSL'] },
-    /security\.inter\.broker\.protocol is SASL_SSL, which no listener speaks/,
+    /security\.inter\.broker\.protocol is SASL_SSL, but no listener uses/,
   ],
   [
     'log-ins that nobody can check',
@@ -195,7 +195,7 @@ const WRONG: [string, Parameters<typeof loadSettings>[0], RegExp][] = [
   [
     'tokens of anybody',
     { assignments: ['listeners=SASL_PLAINTEXT://:9093', 'sasl.enabled.mechanisms=OAUTHBEARER'] },
-    /expected\.issuer is not set, without which tokens of others/,
+    /expected\.issuer is not set, so tokens that were issued for other/,
   ],
   [
     'a bad listener',
@@ -208,7 +208,7 @@ const WRONG: [string, Parameters<typeof loadSettings>[0], RegExp][] = [
     /no client can connect/,
   ],
   ['no retention at all', { assignments: ['log.retention.ms=0'] }, /must be unlimited \(-1\) or/],
-  ['two ids', { assignments: ['node.id=1', 'broker.id=2'] }, /set node\.id alone/],
+  ['two ids', { assignments: ['node.id=1', 'broker.id=2'] }, /set only node\.id/],
   [
     'a session shorter than its heartbeat',
     { assignments: ['broker.session.timeout.ms=100'] },
@@ -228,7 +228,7 @@ const WRONG: [string, Parameters<typeof loadSettings>[0], RegExp][] = [
   [
     'a controller without an address',
     { assignments: ['process.roles=controller', 'listeners='] },
-    /listeners names no address: a controller alone takes --controller-listen/,
+    /listeners names no address: a node that is only a controller needs --controller-listen/,
   ],
 ]
 
@@ -252,7 +252,7 @@ t.test('what has no effect only warns, and not when it says the default', t => {
   })
   t.equal(warnings.length, 2)
   t.match(warnings[0], /WEIR_NUM_PARTITION is no setting, did you mean WEIR_NUM_PARTITIONS\?/)
-  t.match(warnings[1], /^queued\.max\.requests has no effect: a broker is one event loop/)
+  t.match(warnings[1], /^queued\.max\.requests has no effect: a broker runs on one event loop/)
   t.end()
 })
 
@@ -400,7 +400,7 @@ t.test('a broker is described without its secrets', t => {
   t.match(
     entries.find(entry => entry.name === 'num.io.threads'),
     {
-      documentation: /No effect: a broker is one event loop/,
+      documentation: /No effect: a broker runs on one event loop/,
     },
   )
   t.end()
@@ -441,7 +441,7 @@ const BAD_TOPICS: [Record<string, string>, RegExp][] = [
   [{ 'compression.gzip.level': '0' }, /between 1 and 9 or equal to -1/],
   [{ 'min.cleanable.dirty.ratio': '1.1' }, /Value must be no more than 1/],
   [{ 'segment.bytes': '100' }, /Value must be at least 1048576/],
-  [{ 'remote.storage.enable': 'true' }, /not supported, there is no tiered storage/],
+  [{ 'remote.storage.enable': 'true' }, /not supported, Weir has no tiered storage/],
   [{ 'min.compaction.lag.ms': '9', 'max.compaction.lag.ms': '8' }, /conflict topic config setting/],
   [{ 'leader.replication.throttled.replicas': '1-2' }, /is not in the form/],
   [{ ['__proto__']: '1' }, /Unknown topic config name: __proto__/],
@@ -525,22 +525,22 @@ t.test('a node says what strangers may do, and what its own kind may not', t => 
   const acls = 'authorizer.class.name=weir.authorizer'
   const several = 'controller.quorum.voters=1@a:1,2@b:1'
   t.same(told(), [])
-  t.match(told(everywhere), [/^anybody who reaches 0\.0\.0\.0:9092 and 0\.0\.0\.0:10092 may read/])
+  t.match(told(everywhere), [/^no authentication is required on 0\.0\.0\.0:9092 and 0\.0\.0\.0:10092, so anyone/])
   t.same(told(everywhere, acls), [], 'ACLs decide')
   const http = 'weir.http.listen=0.0.0.0:8080'
-  t.match(told(http), [/^other machines see nothing in the web console at 0\.0\.0\.0:8080/])
+  t.match(told(http), [/^the web console at 0\.0\.0\.0:8080/])
   t.same(told(http, acls), [], 'they see what the ACLs allow')
   t.same(told(http, 'weir.console.plain.login=true'), [], 'they can log in')
   t.same(told(http, 'weir.console.mode=off'), [])
   t.equal(told(http, everywhere).length, 1)
   t.match(told(everywhere, acls, 'super.users=User:ANONYMOUS'), [
-    /^anybody who reaches/,
-    /^nodes do not log in on listeners CONTROLLER and PLAINTEXT, and User:ANONYMOUS is a super user/,
+    /^no authentication is required/,
+    /^nodes do not authenticate on listeners CONTROLLER and PLAINTEXT, and User:ANONYMOUS is a super user/,
   ])
-  t.match(told(acls, several), [/^nodes do not log in .* so they refuse each other$/])
+  t.match(told(acls, several), [/^nodes do not authenticate .* so their requests to each other are denied$/])
   const open = 'allow.everyone.if.no.acl.found=true'
-  t.match(told(acls, open, several), [/ so they refuse each other once the cluster has an ACL$/])
-  t.match(told(acls, 'process.roles=controller', 'listeners=CONTROLLER://:1'), [/refuse each/])
+  t.match(told(acls, open, several), [/ so their requests to each other are denied once the cluster has an ACL$/])
+  t.match(told(acls, 'process.roles=controller', 'listeners=CONTROLLER://:1'), [/to each other are denied/])
   const certificates = [
     'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL,INSIDE:SSL',
     'listeners=PLAINTEXT://127.0.0.1:1,INSIDE://:2,CONTROLLER://:3',
@@ -549,8 +549,8 @@ t.test('a node says what strangers may do, and what its own kind may not', t => 
     'ssl.keystore.location=/k',
   ]
   t.match(told(acls, several, ...certificates), [
-    /^listener INSIDE takes client certificates of every public authority/,
-    /^listener CONTROLLER takes/,
+    /^listener INSIDE accepts client certificates from every public certificate authority/,
+    /^listener CONTROLLER accepts/,
   ])
   t.same(told(acls, several, ...certificates, 'ssl.truststore.location=/t'), [])
   t.end()

@@ -55,7 +55,7 @@ export function settingsOfEnvironment(
       const key = keys.get(variable)
       if (key !== undefined) own.push({ key, value, variable })
       else if (!isServiceLink(variable, value)) {
-        warnings.push(`the variable ${variable} is no setting${hint(variable, keys.keys())}`)
+        warnings.push(`the variable ${variable} is not a setting${hint(variable, keys.keys())}`)
       }
     } else if (variable.startsWith('KAFKA_') && !isServiceLink(variable, value)) {
       const isConfigured = variable.startsWith('KAFKA_CFG_')
@@ -66,8 +66,7 @@ export function settingsOfEnvironment(
   }
   if (unknown.length > 0) {
     warnings.push(
-      `${unknown.join(', ')}: no settings of a node, ignored. KAFKA_NUM_PARTITIONS and ` +
-        'WEIR_NUM_PARTITIONS stand for num.partitions, and so on',
+      `ignoring environment variables that match no setting: ${unknown.join(', ')}. A setting such as num.partitions is written KAFKA_NUM_PARTITIONS or WEIR_NUM_PARTITIONS`,
     )
   }
   return { settings: [...plain, ...configured, ...own], warnings, harmless }

@@ -80,7 +80,7 @@ export class RunningWeir implements Weir {
       this.#checkNotStopped()
       const { brokers, topics, faults } = this.#parts
       if (!brokers.some(broker => broker.isRunning)) {
-        throw new Error('no broker is running: restart one, then reset')
+        throw new Error('no broker is running: restart one before calling reset')
       }
       faults.clear()
       await deleteAllTopics(brokers)
@@ -129,12 +129,15 @@ export class RunningWeir implements Weir {
   }
 
   #checkNotStopped(): void {
-    if (this.#stopping !== null) throw new Error('stop was called: nothing can be started again')
+    if (this.#stopping !== null)
+      throw new Error('the brokers cannot be started again after stop was called')
   }
 
   #manualTime(): TestTime {
     if (this.#time === null) {
-      throw new Error("the time of these brokers is the system's: start them with clock: 'manual'")
+      throw new Error(
+        "these brokers use the system clock: start them with clock: 'manual' to control time",
+      )
     }
     return this.#time
   }

@@ -37,29 +37,32 @@ export function startCommandOf(script: string, onStarted?: (nodeId: number) => v
     positionals: {},
     options: START_OPTIONS,
     examples: [
-      ['$0 start', 'on 127.0.0.1:9092 with data in ./data'],
+      ['$0 start', 'listen on 127.0.0.1:9092 and store data in ./data'],
       [
         '$0 start --secure --listen 0.0.0.0:9093',
-        'with encryption, a log-in and ready client files',
+        'enable TLS and authentication, and write client files',
       ],
-      ['$0 start --brokers 3', 'a cluster of three nodes on this machine'],
-      ['$0 start --listen 0.0.0.0:9092 --data-dir /var/lib/weir', 'for other machines'],
+      ['$0 start --brokers 3', 'run a cluster of three nodes on this machine'],
+      [
+        '$0 start --listen 0.0.0.0:9092 --data-dir /var/lib/weir',
+        'accept clients from other machines',
+      ],
       ['$0 start --config server.properties --set log.retention.hours=24', "Kafka's settings"],
       [
         '$0 start --node-id 2 --listen 10.0.0.2:9092 --voters 1@10.0.0.1:10092,2@10.0.0.2:10092,3@10.0.0.3:10092',
-        'one of three machines',
+        'run one node of a cluster on three machines',
       ],
     ],
     epilogue:
-      "Settings come from --config, then WEIR_... variables (WEIR_LOG_RETENTION_HOURS), then --set, then flags; 'weir configs explain NAME' describes each.",
+      "Settings are read from --config, WEIR_... variables (such as WEIR_LOG_RETENTION_HOURS), --set and flags; later sources override earlier ones. 'weir configs explain NAME' describes a setting.",
     ownsSignals: true,
     async run({ io }, args) {
       const { brokers } = args
       if (brokers !== undefined && !(Number.isInteger(brokers) && brokers > 0)) {
-        throw new UsageError('--brokers takes a number of nodes, 1 or more')
+        throw new UsageError('--brokers must be a whole number of at least 1')
       }
       if (brokers !== undefined && brokers > MAX_NODES) {
-        throw new UsageError(`--brokers starts ${MAX_NODES} nodes at most`)
+        throw new UsageError(`--brokers cannot start more than ${MAX_NODES} nodes`)
       }
       const secure = args.secure === undefined ? null : await openSecure(args, brokers ?? 1)
       const file = secure?.settingsFile ?? args.config
@@ -169,12 +172,12 @@ async function openSecure(
   if (folder.isNew) process.stderr.write(madeText(folder))
   else if (args.listen !== undefined && folder.bootstrap !== folder.clientBootstrap) {
     process.stderr.write(
-      `The client files in ${folder.path} connect to ${folder.clientBootstrap}, but clients reach this start at ${folder.bootstrap}: change it there.\n`,
+      `The client files in ${folder.path} use the address ${folder.clientBootstrap}, but the node is now at ${folder.bootstrap}. Update the address in those files.\n`,
     )
   }
   if (folder.isRenewed) {
     process.stderr.write(
-      `The certificate of this node was about to end, or not for its present address: ${folder.path} has a new one.\n`,
+      `Created a new node certificate in ${folder.path}, because the old one was about to expire or did not cover the current address.\n`,
     )
   }
   return folder

@@ -7,67 +7,69 @@ export const DEFAULT_FOLDER = 'weir-secure'
 export const START_OPTIONS = {
   listen: {
     type: 'string',
-    describe: 'Where clients connect, HOST:PORT; port 0 takes a free one',
+    describe: 'The address for clients, as HOST:PORT; port 0 picks a free port',
     defaultDescription: '127.0.0.1:9092',
     requiresArg: true,
   },
   'data-dir': {
     type: 'string',
-    describe: 'Where the data is',
+    describe: 'The data directory',
     defaultDescription: './data',
     requiresArg: true,
   },
   // A string, so that the table of settings reports text that is not a number.
   'node-id': {
     type: 'string',
-    describe: 'Number of this node',
+    describe: 'The id of this node',
     defaultDescription: '1',
     requiresArg: true,
   },
   roles: {
     type: 'string',
-    describe: 'broker, controller, or both with a comma',
+    describe: 'The roles of this node: broker, controller or broker,controller',
     defaultDescription: 'broker,controller',
     requiresArg: true,
   },
   'controller-listen': {
     type: 'string',
-    describe: 'Where other nodes reach the controller, HOST:PORT',
+    describe: 'The address of the controller listener, as HOST:PORT',
     defaultDescription: 'the client port + 1000',
     requiresArg: true,
   },
   voters: {
     type: 'string',
-    describe: 'The controllers, ID@HOST:PORT,..., the same for every node',
+    describe: 'The voters of the quorum, as ID@HOST:PORT,...; use the same list on every node',
     defaultDescription: 'this node',
     requiresArg: true,
   },
   rack: {
     type: 'string',
-    describe: 'Where this node stands; replicas are spread over racks',
+    describe: 'The rack of this node; replicas are spread over racks',
     defaultDescription: 'none, and replicas are spread over hosts',
     requiresArg: true,
   },
   brokers: {
     type: 'number',
-    describe: 'Run this many nodes on this machine; ids and ports count up',
+    describe: 'Run this many nodes on this machine, with consecutive ids and ports',
     conflicts: ['roles', 'voters'],
   },
   http: {
     type: 'string',
-    describe: 'Web console, schema registry, REST and metrics, HOST:PORT or off',
+    describe:
+      'The address of the web console, schema registry, REST Proxy and metrics, as HOST:PORT or off',
     defaultDescription: '127.0.0.1:8080',
     requiresArg: true,
   },
   secure: {
     type: 'string',
-    describe: 'Encrypt and ask for a log-in; keys, users and client files are made in this folder',
+    describe:
+      'Enable TLS and authentication, and create the keys, a user and client files in this folder',
     defaultDescription: DEFAULT_FOLDER,
     conflicts: ['config'],
   },
   config: {
     type: 'string',
-    describe: 'A file of settings, as server.properties',
+    describe: 'A configuration file, such as server.properties',
     requiresArg: true,
   },
   set: {
@@ -76,7 +78,7 @@ export const START_OPTIONS = {
     default: [] as string[],
     defaultDescription: 'none',
     nargs: 1,
-    describe: 'A setting, NAME=VALUE (repeatable)',
+    describe: 'A setting, as NAME=VALUE (repeatable)',
   },
 } as const
 
@@ -105,7 +107,7 @@ export function flagSettings(flags: StartFlags): Map<string, string> {
     if (isBroker && flags.listen === undefined && flags.config !== undefined) {
       // The listeners of the file would be gone, and clients would be served at the default address.
       throw new UsageError(
-        '--controller-listen takes the place of all listeners in the --config file: add --listen, or name a listener CONTROLLER in the file',
+        '--controller-listen replaces all listeners of the --config file: add --listen, or define a CONTROLLER listener in the file',
       )
     }
     const listen = flags.listen ?? DEFAULT_LISTEN
@@ -159,7 +161,7 @@ export function checkAddress(text: string, flag: string, form = 'HOST:PORT'): st
   if (match === null) throw new UsageError(`${flag} takes ${form}, not '${text}'`)
   const [, host = '127.0.0.1', port = ''] = match
   if (Number(port) > MAX_PORT) {
-    throw new UsageError(`${flag} ${text}: ports go up to ${MAX_PORT}`)
+    throw new UsageError(`${flag} ${text}: the highest valid port is ${MAX_PORT}`)
   }
   return `${host}:${port}`
 }

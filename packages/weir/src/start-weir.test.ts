@@ -74,7 +74,7 @@ t.test('a port in use, a directory in use and a wrong setting say what to do', a
   })
   await t.rejects(startWeir({ storage: dataDirectory }), OperatorError)
   await t.rejects(startWeir({ settings: { 'log.retention.hrs': 1 } }), /did you mean/)
-  await t.rejects(startWeir({ brokers: 2 as 3 }), /brokers is 1 or 3, not 2/)
+  await t.rejects(startWeir({ brokers: 2 as 3 }), /brokers must be 1 or 3, not 2/)
   await running.stop()
   t.ok(existsSync(dataDirectory))
 })
@@ -82,17 +82,17 @@ t.test('a port in use, a directory in use and a wrong setting say what to do', a
 t.test('options, settings and filters that were mistyped are told', async t => {
   const wrong: [options: unknown, sentence: RegExp][] = [
     [{ broker: 3 }, /startWeir has no option 'broker': did you mean 'brokers'\?/],
-    [{ brokers: '3' }, /brokers is 1 or 3, not "3"/],
+    [{ brokers: '3' }, /brokers must be 1 or 3, not "3"/],
     [null, /startWeir takes an object with options, not null/],
-    [{ topics: 'orders' }, /topics is a list of names or objects, not "orders"/],
+    [{ topics: 'orders' }, /topics must be an array of names or objects, not "orders"/],
     [{ topics: [{ topic: 'orders' }] }, /a topic has no option 'topic': there are name, /],
     [{ topics: [{ partitions: 3 }] }, /a topic needs a name: \{"partitions":3\}/],
-    [{ topics: [{ name: 'a', partitions: '3' }] }, /topic 'a': partitions is a whole number/],
-    [{ clock: 'manuel' }, /clock is 'system' or 'manual', not "manuel"/],
-    [{ storage: '' }, /storage is 'memory' or a directory/],
-    [{ logLevel: 'verbose' }, /logLevel is one of debug, info, warn, error, not "verbose"/],
-    [{ port: '9092' }, /port is a number up to 65535, not "9092"/],
-    [{ settings: { 'log.dirs': '/d' } }, /startWeir sets log.dirs itself: take the option storage/],
+    [{ topics: [{ name: 'a', partitions: '3' }] }, /topic 'a': partitions must be a whole number/],
+    [{ clock: 'manuel' }, /clock must be 'system' or 'manual', not "manuel"/],
+    [{ storage: '' }, /storage must be 'memory' or a directory/],
+    [{ logLevel: 'verbose' }, /logLevel must be one of debug, info, warn, error, not "verbose"/],
+    [{ port: '9092' }, /port must be a number from 0 to 65535, not "9092"/],
+    [{ settings: { 'log.dirs': '/d' } }, /startWeir sets log.dirs itself: use the option storage/],
     [{ host: '192.0.2.1' }, /no broker can listen on 192\.0\.2\.1/],
     [{ settings: { 'num.partitions': 'x' } }, /Not a number of type INT \(settings\)/],
   ]
@@ -103,8 +103,8 @@ t.test('options, settings and filters that were mistyped are told', async t => {
   t.throws(() => faults.drop('Prodce' as 'Produce'), /no API 'Prodce': did you mean 'Produce'\?/)
   t.throws(() => faults.drop('Xyz' as 'Produce'), /no API 'Xyz': the names are in/)
   t.throws(() => faults.drop('Produce', { client: 'a' } as object), /no filter 'client'/)
-  t.throws(() => faults.drop('Produce', { times: 0 }), /at least once/)
-  t.throws(() => faults.delay('Produce', -1), /a delay is a number/)
+  t.throws(() => faults.drop('Produce', { times: 0 }), /at least 1/)
+  t.throws(() => faults.delay('Produce', -1), /a delay must be a number/)
   await weir.brokers[0]?.kill()
   await t.rejects(weir.reset(), /no broker is running: restart one/)
   await weir.stop()
@@ -124,7 +124,7 @@ t.test('a restart that is overtaken by kill or stop ends with them', async t => 
   if (broker === undefined) throw new Error('there is no broker')
   await broker.kill()
   for (const end of [() => broker.kill(), () => weir.stop()]) {
-    const overtaken = t.rejects(broker.restart(), /broker 1 was stopped while it started/)
+    const overtaken = t.rejects(broker.restart(), /broker 1 was stopped while it was starting/)
     await end()
     await overtaken
     t.equal(broker.isRunning, false)
@@ -139,7 +139,7 @@ t.test('a file of settings that cannot be read says why', async t => {
   for (const [name, reason] of [
     ['', 'it is a directory'],
     ['none', 'there is no such file'],
-    ['binary', 'it is no text'],
+    ['binary', 'it is not a text file'],
   ] as const) {
     const path = join(folder, name)
     const io = memoryIo('')
@@ -178,7 +178,10 @@ t.test('flags of weir start stand for settings', async t => {
     t.equal(flagSettings({ http }).get('weir.http.listen'), setting)
   }
   t.throws(() => flagSettings({ http: 'no' }), /--http takes HOST:PORT or off, not 'no'/)
-  t.throws(() => flagSettings({ listen: 'h:99999' }), /--listen h:99999: ports go up to 65535/)
+  t.throws(
+    () => flagSettings({ listen: 'h:99999' }),
+    /--listen h:99999: the highest valid port is 65535/,
+  )
 })
 
 t.test('a node starts with the id that kafka-storage gave its directory', async t => {

@@ -30,11 +30,11 @@ export interface StartWeirOptions {
   /** The port of the first broker; the others use the next ones. Default: any free port. */
   readonly port?: number
   /**
-   * Clients have to log in: names with their passwords, good for PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512.
-   * Whoever connects may do everything if left out.
+   * User names with their passwords. If set, clients must authenticate with PLAIN, SCRAM-SHA-256 or
+   * SCRAM-SHA-512. Default: no authentication.
    */
   readonly users?: Readonly<Record<string, string>>
-  /** The connections of clients are encrypted; `tls` of what `startWeir` resolves to has the certificate. */
+  /** Enables TLS for clients. The certificate to trust is in `tls.ca` of the result of `startWeir`. */
   readonly tls?: boolean
   /** Default: nothing is logged. */
   readonly logLevel?: 'debug' | 'info' | 'warn' | 'error'
@@ -90,9 +90,9 @@ export interface Faults {
    */
   disconnect(api: ApiName, filter?: FaultFilter & { readonly afterwards?: boolean }): Fault
   /**
-   * Makes a transaction fail, once unless `times` says another number: its `records` are refused, its
-   * `offsets` are refused, it is aborted right before its `commit`, or it is `committed` and the producer
-   * does not hear of it.
+   * Makes a transaction fail at one step, once unless `times` is set. `records` and `offsets` reject its
+   * records or its offsets. `commit` aborts it just before the commit. `committed` commits it, but the
+   * producer receives no response.
    */
   failTransaction(step: 'records' | 'offsets' | 'commit' | 'committed', filter?: FaultFilter): Fault
   /** Removes all faults. Delayed requests continue. */
@@ -106,14 +106,14 @@ export interface Weir {
   /** HOST:PORT of all brokers, separated by commas, for clients. */
   readonly bootstrap: string
   readonly clusterId: string
-  /** For clients: the certificate, as PEM text, of who has signed the brokers'. Null without TLS. */
+  /** The certificate authority that clients must trust, in PEM format. Null without TLS. */
   readonly tls: { readonly ca: string } | null
   readonly brokers: readonly WeirBroker[]
   /** Faults for requests to all brokers. */
   readonly faults: Faults
   /** The brokers' time in milliseconds since 1970. */
   now(): number
-  /** Moves a manual clock forward. Everything due in between happens at its time. */
+  /** Moves a manual clock forward. Timers that are due on the way run in order. */
   advance(ms: number): Promise<void>
   /** Lets a manual clock run in real time until the promise is settled. */
   runUntil<T>(promise: Promise<T>): Promise<T>

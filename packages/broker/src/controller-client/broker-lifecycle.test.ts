@@ -160,7 +160,7 @@ t.test('a broker ends when another process has its id', async t => {
 t.test('an unsupported version or another cluster is reported immediately', async t => {
   for (const [error, message] of [
     ['UNSUPPORTED_VERSION', /features that this version does not support/],
-    ['INCONSISTENT_CLUSTER_ID', /another cluster/],
+    ['INCONSISTENT_CLUSTER_ID', /a different cluster/],
   ] as const) {
     const world = new World()
     world.registration = error

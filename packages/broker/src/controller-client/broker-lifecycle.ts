@@ -252,7 +252,7 @@ export class BrokerLifecycle {
       return
     }
     if (answer.isFenced !== this.#isFenced && this.#phase === 'running') {
-      this.#env.log.info(answer.isFenced ? 'the broker is fenced' : 'the broker is not fenced', {
+      this.#env.log.info(answer.isFenced ? 'the broker is fenced' : 'the broker is unfenced', {
         brokerEpoch: this.#brokerEpoch,
       })
     }
@@ -277,7 +277,7 @@ export class BrokerLifecycle {
   }
 
   async #registerAgain(error: ErrorName): Promise<void> {
-    this.#env.log.warn('the controller does not know this broker any more: registering again', {
+    this.#env.log.warn('the controller no longer knows this broker: registering again', {
       error,
     })
     try {
@@ -318,7 +318,7 @@ function refusal(nodeId: number, error: ErrorName): OperatorError {
       )
     case 'INCONSISTENT_CLUSTER_ID':
       return new OperatorError(
-        "the controllers belong to another cluster than this node's data: check --voters and --data-dir",
+        "the controllers belong to a different cluster than this node's data: check --voters and --data-dir",
       )
     case 'UNSUPPORTED_VERSION':
       return new OperatorError(
@@ -326,12 +326,11 @@ function refusal(nodeId: number, error: ErrorName): OperatorError {
       )
     case 'INVALID_REGISTRATION':
       return new OperatorError(
-        'an empty data directory has taken the place of one with records: mount its disk, or start once ' +
-          'without it in log.dirs to give them up',
+        'a data directory that contained records is now empty: mount its disk, or start once without it in log.dirs to accept the loss',
       )
     case 'REQUEST_TIMED_OUT':
       return new OperatorError(
-        'broker registration failed, no active controller responded: are the nodes of --voters running?',
+        'broker registration failed because no active controller responded: check that the nodes in --voters are running',
       )
     default:
       return new OperatorError(`the controller refused this broker: ${error}, ${errorText(error)}`)

@@ -60,7 +60,8 @@ export class FaultPlan {
 
   /** The request waits before it is looked at. */
   delay(api: string, delayMs: number, filter: FaultFilter = {}): Fault {
-    if (!(delayMs >= 0)) throw new RangeError(`a delay is a number of milliseconds, not ${delayMs}`)
+    if (!(delayMs >= 0))
+      throw new RangeError(`a delay must be a number of milliseconds, not ${delayMs}`)
     return this.#add(api, { kind: 'delay', delayMs }, filter)
   }
 
@@ -69,7 +70,7 @@ export class FaultPlan {
     if (!isErrorName(error)) {
       const near = nearestError(String(error))
       const advice =
-        near === null ? 'the names are as NOT_LEADER_OR_FOLLOWER' : `did you mean '${near}'?`
+        near === null ? 'use a name such as NOT_LEADER_OR_FOLLOWER' : `did you mean '${near}'?`
       throw new Error(`Kafka has no error '${error}': ${advice}`)
     }
     return this.#add(api, { kind: 'fail', error }, filter)

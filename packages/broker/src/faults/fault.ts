@@ -22,10 +22,10 @@ const FILTER_NAMES = ['times', 'clientId', 'topic', 'transactionalId', 'brokerId
 export function checkFilter(filter: FaultFilter): void {
   const wrong = Object.keys(filter).find(name => !FILTER_NAMES.includes(name))
   if (wrong !== undefined) {
-    throw new Error(`a fault has no filter '${wrong}': there are ${FILTER_NAMES.join(', ')}`)
+    throw new Error(`a fault has no filter '${wrong}': choose from ${FILTER_NAMES.join(', ')}`)
   }
   const { times = 1 } = filter
-  if (!(times >= 1)) throw new RangeError(`a fault happens at least once, not ${times} times`)
+  if (!(times >= 1)) throw new RangeError(`times must be at least 1, not ${times}`)
 }
 
 export type FaultAction =

@@ -170,7 +170,7 @@ t.test('a mistyped API or error is named when the fault is set', t => {
   t.throws(() => plan.drop('Fetsch'), /no API 'Fetsch': did you mean 'Fetch'/)
   t.throws(() => plan.fail('Fetch', 'NOT_LEADER' as never), /did you mean 'NOT_LEADER_OR_FOLLOWER'/)
   t.throws(() => plan.fail('Fetch', 'UNKNOWN_TOPIK_ID' as never), /did you mean 'UNKNOWN_TOPIC_ID'/)
-  t.throws(() => plan.fail('Fetch', 'X' as never), /no error 'X': the names are as /)
+  t.throws(() => plan.fail('Fetch', 'X' as never), /no error 'X': use a name such as /)
   t.end()
 })
 

@@ -19,7 +19,9 @@ const STEPS: Readonly<Record<TransactionStep, StepFault>> = {
 /** Throws for a step that there is not: tests in JavaScript have no types. */
 export function stepFault(step: TransactionStep): StepFault {
   if (Object.hasOwn(STEPS, step)) return STEPS[step]
-  throw new Error(`a transaction has no step '${step}': there are ${Object.keys(STEPS).join(', ')}`)
+  throw new Error(
+    `a transaction has no step '${step}': choose from ${Object.keys(STEPS).join(', ')}`,
+  )
 }
 
 /** Null if the request is in no transaction. */

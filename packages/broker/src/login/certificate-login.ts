@@ -4,7 +4,7 @@ import { type MappingRules, subjectOf } from '@weir/security'
 import type { ConnectionLogin, LoginConnection } from '../server/connection-login.ts'
 import { ANONYMOUS, type Principal } from '../server/request-context.ts'
 
-const NO_SASL = 'there is no SASL on this listener'
+const NO_SASL = 'this listener does not use SASL'
 
 export class CertificateLogin implements ConnectionLogin {
   readonly maxFrameBytes = null
@@ -25,7 +25,7 @@ export class CertificateLogin implements ConnectionLogin {
     if (peerCertificate !== null) {
       const subject = subjectOf(peerCertificate)
       const name = this.#rules.userOf(subject)
-      if (name === null) return `no rule of ssl.principal.mapping.rules fits ${subject}`
+      if (name === null) return `no rule in ssl.principal.mapping.rules matches ${subject}`
       this.principal = { type: 'User', name }
     }
     this.isSettled = true

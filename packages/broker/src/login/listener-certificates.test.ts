@@ -50,11 +50,11 @@ t.test('a renewed certificate that could not be read is taken once it can', asyn
   await pass()
   await pass()
   t.equal(certificates.current, before)
-  t.equal(logged.filter(each => /the old one stays/.test(each)).length, 1, 'said once')
+  t.equal(logged.filter(each => /keeping the old one/.test(each)).length, 1, 'said once')
   disk.readFile = readFile
   await pass()
   t.not(certificates.current, before)
-  t.match(logged.at(-1), /get the renewed certificate/)
+  t.match(logged.at(-1), /use the renewed certificate/)
   certificates.close()
 })
 
@@ -97,5 +97,5 @@ t.test('a certificate that is for another host than clients are told is named', 
   const { certificates: ofAddress, warnings: atEnd } = await opened({ hosts: ['10.0.0.1'], ...old })
   t.equal(ofAddress.hostProblem('10.0.0.1', asTold), null)
   t.equal(ofAddress.hostProblem('kafka1', { isAsReached: true }), null, 'they are told the address')
-  t.match(atEnd, [/ends in 1 day,/])
+  t.match(atEnd, [/expires in 1 day:/])
 })

@@ -102,7 +102,7 @@ export class ListenerCertificates {
     const hosts = certificateHosts(this.current.certificate)
     if (isAsReached && hosts.some(isAddress)) return null
     const whom = hosts.length === 0 ? 'no host' : hosts.slice(0, MAX_SHOWN_HOSTS).join(', ')
-    return `clients are told that ${this.listener} is at ${host}, and refuse its certificate, which is for ${whom}: set advertised.listeners to a host that it is for`
+    return `${this.listener} is advertised as ${host}, but its certificate is for ${whom}, so clients will reject it: set advertised.listeners to a host in the certificate`
   }
 
   /** Why the listener cannot use these settings, or null if it can. */
@@ -132,12 +132,12 @@ export class ListenerCertificates {
     try {
       this.#tls = await this.#loadRenewed(current)
       this.#refusal = null
-      log.info('new connections get the renewed certificate', { listener })
+      log.info('new connections use the renewed certificate', { listener })
     } catch (error) {
       const reason = errorMessage(error)
       if (isSame && reason === this.#refusal) return
       this.#refusal = reason
-      log.error('the renewed certificate cannot be used, the old one stays', { listener, reason })
+      log.error('the renewed certificate cannot be used: keeping the old one', { listener, reason })
     }
   }
 
@@ -150,9 +150,9 @@ export class ListenerCertificates {
     if (nowMs - this.#warnedMs < DAY_MS) return
     this.#warnedMs = nowMs
     const days = Math.ceil(leftMs / DAY_MS)
-    const when = days > 0 ? `ends in ${days} day${days === 1 ? '' : 's'}` : 'has ended'
+    const when = days > 0 ? `expires in ${days} day${days === 1 ? '' : 's'}` : 'has expired'
     log.warn(
-      `the certificate of ${this.listener} ${when}, and clients refuse an old one: renew what ssl.keystore.location names`,
+      `the certificate of ${this.listener} ${when}: renew the file in ssl.keystore.location, because clients reject expired certificates`,
     )
   }
 

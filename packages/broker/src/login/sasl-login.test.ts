@@ -61,7 +61,7 @@ t.test('before the log-in nothing is served but what belongs to it', t => {
   t.same(served(), [HANDSHAKE, API_VERSIONS])
   t.equal(login.maxFrameBytes, 524_288)
   t.equal(login.refusalOf(API_VERSIONS, 3), null)
-  t.match(login.refusalOf(API_VERSIONS, 3), /before the log-in/, 'a second one')
+  t.match(login.refusalOf(API_VERSIONS, 3), /before authentication/, 'a second one')
   t.same(served(), [HANDSHAKE])
   t.match(login.handshake('PLAIN', 1), { errorCode: 0, mechanisms: ['PLAIN', 'OTHER'] })
   t.same(served(), [AUTHENTICATE])
@@ -85,7 +85,7 @@ t.test('a refusal comes late, says why, and ends the connection', async t => {
     isAnswered = true
     return each
   })
-  t.match(login.refusalOf(AUTHENTICATE, 1), /has failed/, 'there is no second guess meanwhile')
+  t.match(login.refusalOf(AUTHENTICATE, 1), /authentication failed/, 'there is no second guess meanwhile')
   await pass(clock, 99)
   t.notOk(isAnswered)
   t.same(ended, [])
@@ -94,7 +94,7 @@ t.test('a refusal comes late, says why, and ends the connection', async t => {
     errorCode: errorCode('SASL_AUTHENTICATION_FAILED'),
     errorMessage: /during authentication due to invalid credentials with SASL mechanism PLAIN$/,
   })
-  t.match(ended, [/log-in refused \(PLAIN\)/])
+  t.match(ended, [/authentication failed \(PLAIN\)/])
 })
 
 t.test('an unknown mechanism is answered with the list, and ends the connection', t => {
@@ -144,7 +144,7 @@ t.test('nobody becomes somebody else by logging in again', async t => {
     const { errorCode: code } = await login.authenticate(token(user))
     t.equal(code, errorCode('SASL_AUTHENTICATION_FAILED'), `${mechanism} ${user}`)
     t.equal(login.principal.name, 'ann')
-    t.match(login.refusalOf(PRODUCE, 9), /has failed/)
+    t.match(login.refusalOf(PRODUCE, 9), /authentication failed/)
   }
 })
 

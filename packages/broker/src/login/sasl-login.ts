@@ -80,14 +80,14 @@ export class SaslLogin implements ConnectionLogin {
   }
 
   refusalOf(apiKey: number, apiVersion: number): string | null {
-    if (this.#hasFailed) return 'the log-in has failed'
+    if (this.#hasFailed) return 'authentication failed'
     const isHandshake = apiKey === saslHandshakeApi.key
     const isAuthenticate = apiKey === saslAuthenticateApi.key
     if (this.#session !== null) {
       const { endMs } = this.#session
       if (endMs === null || this.#clock.monotonicMs() < endMs) return null
       const mayLogIn = isHandshake || (isAuthenticate && this.#exchange !== null)
-      return mayLogIn ? null : 'the session has ended and the client did not log in again'
+      return mayLogIn ? null : 'the session expired and the client did not re-authenticate'
     }
     if (isAuthenticate) return this.#exchange === null ? 'SaslAuthenticate without handshake' : null
     if (this.#exchange === null && isHandshake) return null
@@ -96,7 +96,7 @@ export class SaslLogin implements ConnectionLogin {
       this.#hasVersions = apiVersion <= apiVersionsApi.maxVersion
       return null
     }
-    return `API ${apiKey} before the log-in`
+    return `API ${apiKey} was requested before authentication`
   }
 
   handshake(name: string, apiVersion: number): SaslHandshakeAnswer {
@@ -189,7 +189,7 @@ export class SaslLogin implements ConnectionLogin {
       `Authentication failed during ${what} due to invalid credentials with SASL mechanism ${name}`
     const { failureDelayMs } = this.#mechanisms
     if (failureDelayMs > 0) await this.#clock.sleep(failureDelayMs)
-    this.#failSoon(`log-in refused (${name}): ${reason ?? text}`)
+    this.#failSoon(`authentication failed (${name}): ${reason ?? text}`)
     return answer({ errorCode: errorCode('SASL_AUTHENTICATION_FAILED'), errorMessage: text })
   }
 

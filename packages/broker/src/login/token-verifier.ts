@@ -147,7 +147,7 @@ export class TokenVerifier {
       maxBytes: MAX_KEYS_BYTES,
       timeoutMs: FETCH_TIMEOUT_MS,
     })
-    if (status !== 200) throw new Error(`the issuer answered with status ${status}`)
+    if (status !== 200) throw new Error(`the issuer responded with status ${status}`)
     return body.toString()
   }
 }

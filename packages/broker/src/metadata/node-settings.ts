@@ -42,9 +42,7 @@ export class NodeSettings {
     for (const { key, given, inForce, isOwn } of this.#current.overruled()) {
       const who = isOwn ? `broker/${this.#nodeId}` : 'broker'
       this.#log.warn(
-        `${key} is ${inForce} instead of ${given} as given at the start: it was set for ` +
-          `${isOwn ? 'this broker' : 'all brokers'} at runtime, which takes precedence. ` +
-          `'weir configs set ${who} ${key}=${given}' changes it`,
+        `${key} is ${inForce}, not ${given} as given at startup, because it was set for ${isOwn ? 'this broker' : 'all brokers'} at runtime, which takes precedence. Change it with 'weir configs set ${who} ${key}=${given}'`,
       )
     }
   }

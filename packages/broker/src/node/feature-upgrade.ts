@@ -47,12 +47,15 @@ export class FeatureUpgrade {
     const obstacle = await this.#raise(features).catch(errorMessage)
     if (this.#parts.isStopped()) return
     if (obstacle === null) {
-      this.#env.log.info('turned on the features that all nodes support now', { features: names })
+      this.#env.log.info('enabled the features that all nodes now support', { features: names })
       return
     }
     if (obstacle !== this.#lastObstacle) {
       const fields = { features: names, waitingFor: obstacle }
-      this.#env.log.warn('some features stay off until all nodes are upgraded and running', fields)
+      this.#env.log.warn(
+        'some features stay disabled until all nodes are upgraded and running',
+        fields,
+      )
     }
     this.#lastObstacle = obstacle
     this.#timer = this.#env.clock.after(CHECK_INTERVAL_MS, () =>

@@ -39,7 +39,7 @@ t.test('a node whose list of voters differs is refused', async t => {
     cluster,
     cluster.starting(3, [`controller.quorum.voters=${list}`, 'process.roles=broker,controller']),
   )
-  t.match(message, /node \d has the voters 1, 2(, 3)?, node \d the voters 1, 2(, 3)?: give all/)
+  t.match(message, /node \d has the voters 1, 2(, 3)?, but node \d has the voters 1, 2(, 3)?: give all/)
   t.match(warnings(cluster), /has the voters 1, 2, 3/)
   // With the right list, and no role of its own in it, it is welcome.
   const mended = await cluster.complete(cluster.starting(3, ['process.roles=broker']))
@@ -54,7 +54,7 @@ t.test('a node with data of its own cluster is refused', async t => {
   const { clusterId } = await cluster.complete(cluster.starting(3, alone))
   await cluster.stop(3)
   const message = await refusal(cluster, cluster.starting(3, ['log.dirs=/elsewhere']))
-  t.match(message, /data belongs to cluster .*, whose only voter it is, but --voters names 1, 2, 3/)
+  t.match(message, /the only voter of cluster .*, but --voters names 1, 2, 3/)
   t.match(message, clusterId)
   await cluster.startAll([3])
   t.equal(cluster.get(3).clusterId, cluster.get(1).clusterId)
@@ -111,7 +111,7 @@ t.test('a voter that lost its disk is refused under its old id', async t => {
   const cluster = await TestCluster.start({ combined: [1, 2, 3] })
   cluster.kill(3)
   const message = await refusal(cluster, cluster.starting(3, ['log.dirs=/new']))
-  t.match(message, /node 3 is known with the directory .* its disk was replaced/)
+  t.match(message, /node 3 is registered with directory id .* its disk was replaced/)
 })
 
 for (const listed of ['where the first is', 'where it is itself']) {
@@ -147,7 +147,7 @@ t.test('a voter that was paused while another process took its place ends', asyn
 t.test('a second broker with the id of a running one is refused', async t => {
   const cluster = await TestCluster.start({ controllers: [1], brokers: [2] })
   const message = await refusal(cluster, cluster.starting(2, ['listeners=PLAINTEXT://:9092'], 'x'))
-  t.match(message, /there are two nodes with the id 2: each needs its own/)
+  t.match(message, /two nodes have the id 2: give each node a unique id/)
   t.notOk(cluster.get(2).isFenced, 'the first one is not disturbed')
 })
 
@@ -158,7 +158,7 @@ t.test('a broker reports controllers that do not respond', async t => {
   const settings = ['initial.broker.registration.timeout.ms=3000']
   t.match(
     await refusal(cluster, cluster.starting(2, settings)),
-    /no controller of --voters responds/,
+    /no controller in --voters responds/,
   )
 })
 

@@ -111,7 +111,7 @@ t.test('a single node does not go on without records while a disk is not mounted
   const { disk } = node.env
   await node.complete(disk.rename('/more', '/unmounted'))
   for (let attempt = 0; attempt < 2; attempt++) {
-    await t.rejects(node.start(), /an empty data directory .* mount its disk/)
+    await t.rejects(node.start(), /a data directory .* is now empty: mount its disk/)
   }
   await node.complete(disk.rename('/more', '/beneath'))
   await node.complete(disk.rename('/unmounted', '/more'))

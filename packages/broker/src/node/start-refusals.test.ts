@@ -80,7 +80,7 @@ t.test('a node does not begin anew while its metadata is elsewhere', async t => 
   const disk = sim.disk('node')
   disk.image.unlink(disk.image.root, 'data', sim.nowMs)
   const message = await refusal(sim, [listen(9092), dirs('/data,/more')])
-  t.match(message, /\/data is empty.*is its disk mounted/)
+  t.match(message, /\/data is empty.*check that the disk is mounted/)
 })
 
 t.test('a meta file is refused whichever byte is damaged', async t => {

@@ -99,8 +99,7 @@ export async function checkMetadataPlace(
     quorumVoters(settings).every(({ nodeId }) => nodeId === identity.nodeId)
   if (!isAlone || identity.clusterId === '' || identity.hasMetaFile(metadataDirectory)) return
   throw new OperatorError(
-    `${metadataDirectory} is empty, but this node's other data belongs to cluster ` +
-      `${identity.clusterId}, whose metadata it needs: is its disk mounted?`,
+    `${metadataDirectory} is empty, but this node's other data belongs to cluster ${identity.clusterId} and needs its metadata: check that the disk is mounted`,
   )
 }
 
@@ -143,8 +142,6 @@ export function checkOwnCluster(
 ): void {
   if (clusterId === '' || voterIds.every(id => id === nodeId)) return
   throw new OperatorError(
-    `this node's data belongs to cluster ${clusterId}, whose only voter it is, but --voters names ` +
-      `${voterIds.join(', ')}: join those with an empty --data-dir, or start without --voters and add ` +
-      "the others with 'weir quorum add'",
+    `this node is the only voter of cluster ${clusterId}, but --voters names ${voterIds.join(', ')}: use an empty --data-dir to join those nodes, or start without --voters and add them with 'weir quorum add'`,
   )
 }

@@ -277,6 +277,6 @@ class NodeParts {
 
 function unreachable(): OperatorError {
   return new OperatorError(
-    'no controller of --voters responds: are they running, and are the addresses correct?',
+    'no controller in --voters responds: check that they are running and that the addresses are correct',
   )
 }

@@ -113,7 +113,7 @@ export class DedupWindow implements PartitionListener {
     } catch (error) {
       // From before the topic had ids, when nobody looked into its batches.
       if (!(error instanceof RecordsError)) throw error
-      this.#env.log.warn('the ids of damaged records are not known', {
+      this.#env.log.warn('the deduplication ids of damaged records are unknown', {
         topic: this.#partition.topic,
         partitionIndex: this.#partition.partitionIndex,
         offset: batchBaseOffset(chunk, at),
@@ -173,7 +173,7 @@ export class DedupWindow implements PartitionListener {
     const nowMs = this.#env.clock.monotonicMs()
     if (nowMs - this.#warnedMs < WARN_INTERVAL_MS) return
     this.#warnedMs = nowMs
-    this.#env.log.warn('ids are forgotten before their window is over', {
+    this.#env.log.warn('evicting deduplication ids before their window has ended', {
       topic: this.#partition.topic,
       partitionIndex: this.#partition.partitionIndex,
       ids: this.#seen.capacity,

@@ -12,7 +12,7 @@ const MIN_IDS = 64
 const NONE = -1
 const DEFAULT_MEMORY_BYTES = 256 * 1024 * 1024
 
-/** @limit Topics | Ids that a partition remembers for `weir.dedup.by` | ids | The oldest ids are forgotten early, and the broker logs a warning. */
+/** @limit Topics | Ids that a partition remembers for `weir.dedup.by` | ids | The oldest ids are evicted early, and the broker logs a warning. */
 export const MAX_PARTITION_IDS = 1_048_576
 
 /** The memory that the tables of one broker share. */

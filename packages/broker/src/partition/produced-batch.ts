@@ -16,7 +16,7 @@ export function appendProduced(
   if (dedup === null) return partition.appendAsLeader(batch, 'client', nowMs, guard)
   if (!dedup.isLoaded) {
     // The leader epoch has changed since the batch was validated.
-    const message = 'the ids of earlier records are being read'
+    const message = 'the deduplication ids of earlier records are still loading'
     return { kind: 'failed', error: 'NOT_LEADER_OR_FOLLOWER', message }
   }
   if (batchRecordCount(batch, 0) > MAX_DEDUP_BATCH_RECORDS) {

@@ -16,7 +16,7 @@ const MAX_RECORD_ERRORS = 100
 const INLINE_BYTES = 16 * 1024
 const CRON_HEADER = Buffer.from('weir-cron')
 const NOT_CANCELLABLE =
-  'weir-cron needs a topic with cleanup.policy=compact, where a tombstone of its key ends it'
+  'weir-cron needs a topic with cleanup.policy=compact, so that a tombstone can cancel the schedule'
 
 export interface TimeRules {
   readonly nowMs: number

@@ -36,7 +36,7 @@ export class ConsolePeers {
     this.#calls ??= new BrokerCalls(this.#env, this.#parts)
     const response = await this.#calls.requestAt(brokerId, consoleCallApi, request, timeoutMs)
     if (response.errorCode === 0) return response
-    throw new KafkaError(errorName(response.errorCode), `node ${brokerId} does not answer`)
+    throw new KafkaError(errorName(response.errorCode), `node ${brokerId} does not respond`)
   }
 
   close(): void {

@@ -134,9 +134,12 @@ export class NodeIdentity {
         continue
       }
       if (this.#clusterId === '') continue
-      this.#env.log.warn('an empty data directory joins this node: is its disk mounted?', {
-        directory,
-      })
+      this.#env.log.warn(
+        'this node has a new, empty data directory: check that its disk is mounted',
+        {
+          directory,
+        },
+      )
     }
   }
 
@@ -185,8 +188,7 @@ function check(
   const clusterId = known?.meta?.clusterId ?? ''
   if (meta.clusterId !== '' && meta.clusterId !== clusterId) {
     throw new OperatorError(
-      `${path} belongs to cluster ${meta.clusterId}, but ${known?.directory} to cluster ` +
-        `${clusterId}: use data directories of one cluster`,
+      `${path} belongs to cluster ${meta.clusterId}, but ${known?.directory} belongs to cluster ${clusterId}: use data directories of one cluster`,
     )
   }
 }

@@ -36,8 +36,7 @@ export function voterListWarnings({
   if (own !== undefined && boundPort !== null && own.port !== boundPort) {
     warnings.push({
       message:
-        'the other nodes expect this one at an address where it does not listen: correct --voters or --controller-listen, ' +
-        'unless that port is forwarded',
+        'this node does not listen at the address that the other nodes have for it: correct --voters or --controller-listen, unless that port is forwarded',
       fields: { listed: `${own.host}:${own.port}`, listensAt: boundPort },
     })
   }

@@ -281,10 +281,13 @@ export class BrokerServer implements ConnectionHost {
       if (idlest === null || connection.lastActiveMs < idlest.lastActiveMs) idlest = connection
     }
     if (idlest === null) return false
-    this.#peerLog.warn('closing an idle connection: too many are open, and its address has most', {
-      peer: crowded,
-      open: most,
-    })
+    this.#peerLog.warn(
+      'closing an idle connection of the address with the most connections: too many are open',
+      {
+        peer: crowded,
+        open: most,
+      },
+    )
     idlest.destroy()
     return true
   }

@@ -55,7 +55,7 @@ export type NewLogin = (connection: LoginConnection) => ConnectionLogin
 /** The login of a connection whose principal is known from the start. */
 export function settledLogin(principal: Principal): ConnectionLogin {
   const refuse = () => {
-    throw new KafkaError('ILLEGAL_SASL_STATE', 'this connection needs no log-in')
+    throw new KafkaError('ILLEGAL_SASL_STATE', 'this connection needs no authentication')
   }
   return {
     principal,

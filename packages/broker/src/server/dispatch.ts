@@ -133,7 +133,7 @@ export class Dispatcher {
         return { kind: 'unsupportedVersion', request }
       }
       const served = `${row.minVersion} to ${row.maxVersion}`
-      const reason = `${row.definition.name} v${version} is not served, only ${served}`
+      const reason = `${row.definition.name} v${version} is not supported; the supported versions are ${served}`
       return { kind: 'unreadable', reason }
     }
     const body = decodeMessage(row.definition.request, version, frame, header.bodyStart)

@@ -153,7 +153,7 @@ export class FrameAssembler {
     const maxFrameBytes = this.#options.maxFrameBytes()
     if (size > 0 && size <= maxFrameBytes) return
     if (size >>> 16 === TLS_HELLO) {
-      throw new FrameError('a TLS hello: the client encrypts, and this listener does not')
+      throw new FrameError('the client sent a TLS handshake, but this listener uses plaintext')
     }
     const isHttp = size === HTTP_GET
     const hint = isHttp ? ' (an HTTP request?)' : ''

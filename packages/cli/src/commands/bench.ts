@@ -21,32 +21,41 @@ export const benchCommand = defineCommand({
       array: true,
       default: [] as string[],
       defaultDescription: 'all',
-      describe: `Which: ${NAMES.join(', ')}`,
+      describe: `The scenarios to run: ${NAMES.join(', ')}`,
     },
   },
   options: {
     bootstrap: bootstrapOption.bootstrap,
     ...jsonOption,
-    rounds: { type: 'number', default: 1, describe: 'How often; the median counts' },
-    seconds: { type: 'number', default: 4, describe: 'Length of a measurement' },
+    rounds: { type: 'number', default: 1, describe: 'The number of runs; the median is reported' },
+    seconds: { type: 'number', default: 4, describe: 'The duration of each run in seconds' },
     warmup: {
       type: 'number',
       default: 1,
       describe: 'Seconds of the same load before the first round',
     },
-    partitions: { type: 'number', default: 6, describe: 'Partitions of the topics that it makes' },
-    replication: { type: 'number', default: 1, describe: 'Their replication factor' },
+    partitions: {
+      type: 'number',
+      default: 6,
+      describe: 'The number of partitions of the test topics',
+    },
+    replication: {
+      type: 'number',
+      default: 1,
+      describe: 'The replication factor of the test topics',
+    },
     pid: {
       type: 'string',
-      describe: 'Process ids of the brokers, whose CPU time and memory are read: 12,13',
+      describe:
+        'The process ids of the brokers, to measure their CPU time and memory, such as 12,13',
       requiresArg: true,
     },
   },
   examples: [
-    ['$0 bench', 'every scenario once'],
+    ['$0 bench', 'run every scenario once'],
     [
       `$0 bench ${NAMES[0]} --rounds 3 --pid $(pgrep -nf 'weir.* start')`,
-      'one, with CPU and memory',
+      'run one scenario and measure CPU and memory',
     ],
   ],
   async run({ io }, args) {
@@ -90,13 +99,15 @@ function checkSeconds(seconds: number, option: string, min: number): number {
 
 function pidsOf(text: string | undefined): number[] {
   if (text === undefined) return []
-  if (!/^\d+([,\s]+\d+)*$/.test(text.trim())) throw new UsageError('--pid takes numbers: 12,13')
+  if (!/^\d+([,\s]+\d+)*$/.test(text.trim()))
+    throw new UsageError('--pid takes comma-separated process ids, such as 12,13')
   const pids = text
     .trim()
     .split(/[,\s]+/)
     .map(Number)
   const missing = pids.find(pid => !isRunning(pid))
-  if (missing !== undefined) throw new UsageError(`--pid: there is no process ${missing} here`)
+  if (missing !== undefined)
+    throw new UsageError(`--pid: there is no process ${missing} on this machine`)
   return pids
 }
 

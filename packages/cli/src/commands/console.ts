@@ -11,11 +11,15 @@ export const consoleCommand = defineCommand({
   positionals: {},
   options: {
     ...bootstrapOption,
-    print: { type: 'boolean', default: false, describe: 'Only print the address' },
+    print: {
+      type: 'boolean',
+      default: false,
+      describe: 'Print the address without opening a browser',
+    },
   },
   examples: [
-    ['$0 console', 'in the browser, logged in where the node has no users'],
-    ['$0 console --print', 'the address, for another machine or a script'],
+    ['$0 console', 'open the console; on a node without users, this also logs you in'],
+    ['$0 console --print', 'print the address, for another machine or a script'],
   ],
   async run({ io }, args) {
     const place = await findHttpPlace(io, args)

@@ -38,7 +38,7 @@ export const consumeCommand = defineCommand({
       type: 'string',
       array: true,
       demandOption: true,
-      describe: 'Topics, or TOPIC:PARTITIONS as in orders:0,3-5',
+      describe: 'Topics, or TOPIC:PARTITIONS, such as orders:0,3-5',
     },
   },
   options: {
@@ -46,55 +46,67 @@ export const consumeCommand = defineCommand({
     from: {
       type: 'string',
       describe:
-        'Where to begin: earliest, latest, an offset, -N (the last N of a partition), a time, or a duration ago',
-      defaultDescription: 'latest; in a group: its committed offset, else latest',
+        'The start position: earliest, latest, an offset, -N (the last N records of each partition), a time, or a duration ago',
+      defaultDescription: "latest, or the group's committed offset",
       requiresArg: true,
     },
     'from-beginning': { type: 'boolean', default: false, describe: 'The same as --from earliest' },
-    to: { type: 'string', describe: 'Where to end (exclusive): as --from', requiresArg: true },
+    to: {
+      type: 'string',
+      describe: 'The end position (exclusive), in the same forms as --from',
+      requiresArg: true,
+    },
     exit: {
       alias: 'e',
       type: 'boolean',
       default: false,
-      describe: 'End at the end, do not wait for more',
+      describe: 'Exit at the end of the log instead of waiting for new records',
     },
-    max: { alias: 'n', type: 'number', describe: 'End after this many records' },
+    max: { alias: 'n', type: 'number', describe: 'Exit after this many records' },
     group: {
       alias: 'g',
       type: 'string',
       describe: 'Consume as a member of this group',
       requiresArg: true,
     },
-    commit: { type: 'boolean', default: true, describe: 'Commit what was printed (in a group)' },
+    commit: {
+      type: 'boolean',
+      default: true,
+      describe: 'With --group, commit the offsets of printed records',
+    },
     format: {
       alias: 'f',
       type: 'string',
       describe:
-        'Print as this: %t topic %p partition %o offset %k key %s value %K %S sizes %T time %D date %h headers',
+        'The output format: %t topic, %p partition, %o offset, %k key, %s value, %K and %S sizes, %T timestamp, %D date, %h headers',
       requiresArg: true,
     },
-    json: { type: 'boolean', default: false, describe: 'One line of JSON a record' },
+    json: { type: 'boolean', default: false, describe: 'Print each record as one line of JSON' },
     keys: { type: 'boolean', default: false, describe: 'Print the key before the value' },
     schema: {
       type: 'boolean',
       default: false,
-      describe: 'Print keys and values that name a schema as JSON',
+      describe: 'Decode keys and values with the schema registry and print them as JSON',
     },
     ...registryOption,
     isolation: {
       type: 'string',
       choices: ['read_uncommitted', 'read_committed'] as const,
       default: 'read_uncommitted' as const,
-      describe: 'Whether to show records of transactions that are open or aborted',
+      describe:
+        'The isolation level; read_committed hides records of open and aborted transactions',
     },
   },
   examples: [
-    ['$0 consume orders', 'new records as they come, until Ctrl-C'],
-    ['$0 consume orders --from earliest --exit', 'everything that is there'],
-    ['$0 consume orders:0 --from -10 -e', 'the last ten of partition 0'],
-    ["$0 consume orders --from 1h -f '%D %p/%o %k=%s\\n'", 'the last hour, in a form of your own'],
-    ['$0 consume orders --schema', 'Avro, Protobuf or JSON Schema data as JSON'],
-    ['$0 consume orders --group audit --json | jq .value', 'as a member of a group'],
+    ['$0 consume orders', 'print new records until Ctrl-C'],
+    ['$0 consume orders --from earliest --exit', 'print all existing records and exit'],
+    ['$0 consume orders:0 --from -10 -e', 'print the last ten records of partition 0'],
+    [
+      "$0 consume orders --from 1h -f '%D %p/%o %k=%s\\n'",
+      'print the last hour in a custom format',
+    ],
+    ['$0 consume orders --schema', 'print Avro, Protobuf or JSON Schema data as JSON'],
+    ['$0 consume orders --group audit --json | jq .value', 'consume as a member of a group'],
   ],
   completePositional: ['topics'],
   async run({ io }, args) {
@@ -148,12 +160,14 @@ function checkGroupArguments(
   selections: readonly TopicSelection[],
 ): void {
   if (selections.some(selection => selection.partitions !== null)) {
-    throw new UsageError('in a group the members share all partitions: leave out ":PARTITIONS"')
+    throw new UsageError(
+      'partitions cannot be selected with --group, because the group assigns them: remove ":PARTITIONS"',
+    )
   }
-  if (args.to !== undefined) throw new UsageError('--to does not go with --group')
+  if (args.to !== undefined) throw new UsageError('--to cannot be used with --group')
   if (args.from !== undefined && args.from !== 'earliest' && args.from !== 'latest') {
     throw new UsageError(
-      "with --group, --from is earliest or latest; 'weir groups reset-offsets' moves a group",
+      "with --group, --from must be earliest or latest; use 'weir groups reset-offsets' for other positions",
     )
   }
 }
@@ -296,7 +310,7 @@ const SILENCE_MS = 1_000
 function tellSilence(io: CliIo): { end(): void } {
   const timer = setTimeout(() => {
     if (!io.stderr.isTerminal) return
-    const text = 'waiting for new records; --from earliest shows old ones, Ctrl-C ends'
+    const text = 'waiting for new records; use --from earliest for existing ones, or Ctrl-C to exit'
     void io.stderr.write(`${styled(io.stderr, 'dim', text)}\n`)
   }, SILENCE_MS)
   return { end: () => clearTimeout(timer) }
@@ -328,8 +342,7 @@ async function consumeInGroup(io: CliIo, cluster: Cluster, options: GroupOptions
   const reader = io.watchReader()
   const tellWaiting = setTimeout(() => {
     void io.stderr.write(
-      `weir: still waiting for partitions of group '${groupId}': 'weir groups describe ${groupId}' and ` +
-        "'weir doctor' may tell why\n",
+      `weir: still waiting for an assignment in group '${groupId}': check 'weir groups describe ${groupId}' and 'weir doctor'\n`,
     )
   }, options.patienceMs)
   consumer.onAssigned(partitions => {

@@ -19,19 +19,19 @@ export const doctorCommand = defineCommand({
   options: {
     ...bootstrapOption,
     ...jsonOption,
-    config: { type: 'string', describe: 'Check this file of settings', requiresArg: true },
+    config: { type: 'string', describe: 'Check this configuration file', requiresArg: true },
     'data-dir': { type: 'string', describe: 'Check this data directory', requiresArg: true },
     'accept-loss': {
       type: 'boolean',
       default: false,
-      describe: 'Give up what is damaged in a data directory whose broker is stopped',
+      describe: "Mark the damaged records in a stopped broker's data directory as lost",
     },
     ...yesOption,
   },
   examples: [
-    ['$0 doctor', 'can the broker be reached, and are its addresses right?'],
-    ['$0 doctor --config server.properties', 'would a broker start with this?'],
-    ['$0 doctor --data-dir ./data', 'is the data sound, is there room?'],
+    ['$0 doctor', 'check that the broker and its advertised addresses are reachable'],
+    ['$0 doctor --config server.properties', 'check that a broker would start with this file'],
+    ['$0 doctor --data-dir ./data', 'check the data for damage, and the free space'],
   ],
   async run({ io }, args) {
     const findings: Finding[] = []
@@ -61,24 +61,24 @@ export const doctorCommand = defineCommand({
 async function giveUp(io: CliIo, path: string, isConfirmed: boolean): Promise<number> {
   if (!isConfirmed) {
     await confirm(io, {
-      warning: `This gives up every damaged offset in ${path}, for good; the damaged bytes are kept beside.`,
+      warning: `This permanently marks all damaged offsets in ${path} as lost. A copy of the damaged bytes is kept.`,
       expected: 'accept loss',
     })
   }
   const { logs, metadata } = await acceptDamage(path)
   for (const { name, ranges } of logs) {
     for (const { fromOffset, toOffset } of ranges) {
-      void io.stdout.write(`Gave up offsets ${fromOffset} to ${toOffset - 1} of ${name}\n`)
+      void io.stdout.write(`Marked offsets ${fromOffset} to ${toOffset - 1} of ${name} as lost\n`)
     }
   }
   if (metadata !== null) {
     const { fromIndex, toIndex } = metadata
-    void io.stdout.write(`Gave up entries ${fromIndex} to ${toIndex} of the metadata\n`)
+    void io.stdout.write(`Marked entries ${fromIndex} to ${toIndex} of the metadata log as lost\n`)
   }
   const next =
     logs.length === 0 && metadata === null
       ? 'Nothing is damaged.'
-      : 'The next start reads the logs once more, as after a crash.'
+      : 'The next start will recover the logs, as it does after a crash.'
   void io.stdout.write(`${next}\n`)
   return 0
 }

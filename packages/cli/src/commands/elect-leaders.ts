@@ -12,17 +12,22 @@ export const electLeadersCommand = defineCommand({
   options: {
     ...bootstrapOption,
     ...jsonOption,
-    all: { type: 'boolean', default: false, describe: 'All partitions of all topics' },
+    all: {
+      type: 'boolean',
+      default: false,
+      describe: 'Run the election for all partitions of all topics',
+    },
     unclean: {
       type: 'boolean',
       default: false,
-      describe: 'Where no replica in sync is left, take one that is not: records are lost',
+      describe:
+        'Elect an out-of-sync replica if no in-sync replica is available; this can lose records',
     },
     ...yesOption,
   },
   examples: [
-    ['$0 elect-leaders --all', 'the first replica of each partition leads again'],
-    ['$0 elect-leaders orders:0 --unclean', 'better some records than none; asks first'],
+    ['$0 elect-leaders --all', 'elect the preferred leader of each partition'],
+    ['$0 elect-leaders orders:0 --unclean', 'run an unclean election, after a confirmation'],
   ],
   completePositional: ['topics'],
   async run({ io }, args) {
@@ -31,9 +36,11 @@ export const electLeadersCommand = defineCommand({
     return await withCluster(io, args, async cluster => {
       const partitions = selections && (await selectedPartitions(cluster, selections))
       if (args.unclean && !args.yes) {
-        const what = args.all ? 'every partition without a leader' : args.topics.join(', ')
+        const what = args.all
+          ? 'run it for every partition without a leader'
+          : args.topics.join(', ')
         await confirm(io, {
-          warning: `An unclean election of ${what} loses the records that only the missing replicas have, for good.`,
+          warning: `An unclean election of ${what} permanently loses the records that only the offline replicas have.`,
           expected: 'lose records',
         })
       }
@@ -56,9 +63,9 @@ export const electLeadersCommand = defineCommand({
 
 function renderOutcome({ topic, partition, error }: ElectionOutcome): string {
   const place = `${topic}-${partition}`
-  if (error === null) return `Elected a leader of ${place}\n`
+  if (error === null) return `Elected a leader for ${place}\n`
   const reason = error.message.startsWith(`${place}: `)
     ? error.message.slice(place.length + 2)
     : error.message
-  return `No election of ${place}: ${reason}\n`
+  return `Could not elect a leader for ${place}: ${reason}\n`
 }

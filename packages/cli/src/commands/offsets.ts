@@ -24,7 +24,7 @@ export const offsetsCommand = defineCommand({
       type: 'string',
       array: true,
       demandOption: true,
-      describe: 'Topics, or TOPIC:PARTITIONS as in orders:0,3-5',
+      describe: 'Topics, or TOPIC:PARTITIONS, such as orders:0,3-5',
     },
   },
   options: {
@@ -33,19 +33,19 @@ export const offsetsCommand = defineCommand({
     at: {
       type: 'string',
       describe:
-        'Also the offset of the first record at or after this time, or "max" for the newest',
+        'Also show the offset of the first record at or after this time; "max" finds the largest timestamp',
       requiresArg: true,
     },
     ago: {
       type: 'string',
-      describe: 'The same, this long before now: 30m, 2h, 7d',
+      describe: 'Like --at, but as a duration before now, such as 30m, 2h or 7d',
       conflicts: 'at',
       requiresArg: true,
     },
   },
   examples: [
-    ['$0 offsets orders', 'first and end offset of every partition, and how many lie between'],
-    ['$0 offsets orders:0,1 --at 2026-01-31T12:00', 'where that time begins'],
+    ['$0 offsets orders', 'show the start and end offset of each partition, and their difference'],
+    ['$0 offsets orders:0,1 --at 2026-01-31T12:00', 'find the first offset at or after a time'],
   ],
   completePositional: ['topics'],
   async run({ io }, args) {
@@ -87,10 +87,10 @@ export const offsetsCommand = defineCommand({
           [
             { title: 'TOPIC', cell: row => row.topic },
             { title: 'PARTITION', cell: row => row.partition, align: 'right' },
-            { title: 'FIRST', cell: row => row.first, align: 'right' },
+            { title: 'START', cell: row => row.first, align: 'right' },
             { title: 'END', cell: row => row.end, align: 'right' },
             {
-              title: 'BETWEEN',
+              title: 'COUNT',
               cell: row => (row.end === null || row.first === null ? null : row.end - row.first),
               align: 'right',
             },

@@ -23,7 +23,7 @@ const ACKS: ReadonlyMap<string, -1 | 0 | 1> = new Map<string, -1 | 0 | 1>([
 
 export const produceCommand = defineCommand({
   positionals: {
-    topic: { type: 'string', demandOption: true, describe: 'Topic to send to' },
+    topic: { type: 'string', demandOption: true, describe: 'The topic to produce to' },
   },
   options: {
     ...bootstrapOption,
@@ -32,13 +32,14 @@ export const produceCommand = defineCommand({
       type: 'string',
       choices: ['lines', 'json'] as const,
       default: 'lines' as const,
-      describe: 'One record a line: as text, or {"key","value","headers","partition","timestamp"}',
+      describe:
+        'The format of each line: text, or JSON with "key", "value", "headers", "partition" and "timestamp"',
     },
     key: { alias: 'k', type: 'string', describe: 'The key of every record', requiresArg: true },
     'key-separator': {
       alias: 'K',
       type: 'string',
-      describe: 'What is before this text in a line is the key',
+      describe: 'Split each line into key and value at this string',
       requiresArg: true,
     },
     header: {
@@ -47,37 +48,42 @@ export const produceCommand = defineCommand({
       array: true,
       default: [] as string[],
       defaultDescription: 'none',
-      describe: 'A header of every record, NAME=VALUE (repeatable)',
+      describe: 'Add a header to every record, as NAME=VALUE (repeatable)',
       nargs: 1,
     },
-    partition: { alias: 'p', type: 'number', describe: 'Partition, instead of one by key' },
+    partition: {
+      alias: 'p',
+      type: 'number',
+      describe: 'Produce to this partition instead of partitioning by key',
+    },
     compression: {
       alias: 'z',
       type: 'string',
       choices: ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const,
       default: 'none' as const,
-      describe: 'How batches are compressed',
+      describe: 'The compression codec',
     },
     acks: {
       type: 'string',
       choices: ['all', '-1', '0', '1'] as const,
       default: 'all' as const,
-      describe: 'Who has to have a record before it counts',
+      describe: 'The acknowledgements to wait for',
     },
     tombstones: {
       type: 'boolean',
       default: false,
-      describe: 'An empty value becomes null, which deletes the key in a compacted topic',
+      describe:
+        'Send an empty value as null (a tombstone), which deletes its key in a compacted topic',
     },
     schema: {
       type: 'boolean',
       default: false,
-      describe: 'Values are JSON, written with the newest schema of subject TOPIC-value',
+      describe: 'Serialize JSON values with the latest schema of the subject TOPIC-value',
     },
     'key-schema': {
       type: 'boolean',
       default: false,
-      describe: 'Keys are JSON, written with the newest schema of subject TOPIC-key',
+      describe: 'Serialize JSON keys with the latest schema of the subject TOPIC-key',
     },
     ...registryOption,
     create: { type: 'boolean', default: false, describe: 'Let the broker create a missing topic' },
@@ -85,19 +91,25 @@ export const produceCommand = defineCommand({
       alias: '1',
       type: 'boolean',
       default: false,
-      describe: 'The whole input is the value of one record',
+      describe: 'Send the whole input as one record',
     },
     ...jsonOption,
-    quiet: { alias: 'q', type: 'boolean', default: false, describe: 'Do not say what was sent' },
+    quiet: { alias: 'q', type: 'boolean', default: false, describe: 'Do not print a summary' },
   },
   examples: [
-    ['echo hello | $0 produce orders', 'one record'],
-    ["printf 'k1:v1\\nk2:v2\\n' | $0 produce orders -K :", 'with keys'],
-    ['$0 produce orders -1 < picture.png', 'a file as one record'],
-    [`echo '{"id": 1}' | $0 produce orders --schema`, 'JSON as Avro, Protobuf or JSON Schema data'],
-    ['jq -c .[] orders.json | $0 produce orders -i json', 'JSON lines with key, value, headers'],
+    ['echo hello | $0 produce orders', 'send one record'],
+    ["printf 'k1:v1\\nk2:v2\\n' | $0 produce orders -K :", 'send records with keys'],
+    ['$0 produce orders -1 < picture.png', 'send a file as one record'],
+    [
+      `echo '{"id": 1}' | $0 produce orders --schema`,
+      'serialize JSON as Avro, Protobuf or JSON Schema data',
+    ],
+    [
+      'jq -c .[] orders.json | $0 produce orders -i json',
+      'send JSON lines with key, value and headers',
+    ],
   ],
-  strayWords: "records come from standard input: 'echo hello | weir produce TOPIC'",
+  strayWords: "records are read from standard input, as in 'echo hello | weir produce TOPIC'",
   completePositional: ['topics', 'none'],
   async run({ io }, args) {
     const partition = checkInteger(args.partition, '--partition', { min: 0, max: MAX_PARTITION })
@@ -250,7 +262,7 @@ async function sendAll(
 
 async function* inputLines(io: CliIo): AsyncGenerator<string> {
   if (io.isInteractive) {
-    void io.stderr.write('One record a line; Ctrl-D ends, Ctrl-C ends, too.\n')
+    void io.stderr.write('Type one record per line. Press Ctrl-D or Ctrl-C to finish.\n')
   }
   yield* textLines(io)
 }
@@ -266,7 +278,7 @@ async function* wholeInput(io: CliIo): AsyncGenerator<Buffer> {
     bytes += data.length
     if (bytes > MAX_RECORD_BYTES)
       throw new CommandError(
-        `the input is larger than any record: the limit is ${MAX_RECORD_BYTES} bytes`,
+        `the input is too large for one record: the limit is ${MAX_RECORD_BYTES} bytes`,
       )
     chunks.push(data)
   }

@@ -116,8 +116,7 @@ function withWhoGaveTheAddress(error: unknown, bootstrap: string): unknown {
   )
   if (isTyped !== false) return error
   return new CommandError(
-    `${error.message}. A broker gave this address: it is down, or its advertised.listeners are not ` +
-      `what clients can reach; 'weir doctor --bootstrap ${bootstrap}' tells.`,
+    `${error.message}. A broker advertised this address: either the broker is down, or clients cannot reach its advertised.listeners. Run 'weir doctor --bootstrap ${bootstrap}' to check.`,
     error,
   )
 }

@@ -59,7 +59,7 @@ async function checkHop(
   const text = formatAddress(address)
   try {
     const { address: resolved } = await lookup(address.host)
-    if (resolved !== address.host) findings.push(good(`${address.host} is ${resolved}`))
+    if (resolved !== address.host) findings.push(good(`${address.host} resolves to ${resolved}`))
   } catch (error) {
     findings.push(
       bad(
@@ -78,7 +78,9 @@ async function checkHop(
     })
     const tookMs = Math.round(performance.now() - startedMs)
     findings.push(
-      good(`${what} ${text} answers with ${connection.versions.size} APIs after ${tookMs} ms`),
+      good(
+        `${what} ${text}: connected in ${tookMs} ms, ${connection.versions.size} APIs are supported`,
+      ),
     )
     connection.close()
     return true
@@ -93,31 +95,31 @@ function describeHop(text: string, what: string, error: unknown): Finding {
     error instanceof ClientError && error.cause instanceof NetError ? error.cause.code : ''
   if (code === 'ECONNREFUSED') {
     return bad(
-      `${what} ${text}: nothing listens there`,
-      "Start a broker ('weir start'), or correct the address; a broker in a container has to publish the port.",
+      `${what} ${text}: the connection was refused`,
+      "Start a broker with 'weir start', or correct the address. A broker in a container must publish its port.",
     )
   }
   if (error instanceof ClientError && error.kind === 'connect') {
     return bad(
       `${what} ${text}: ${error.message}`,
-      'Look for a firewall or a wrong network between here and there.',
+      'Check the firewall and the network route to this address.',
     )
   }
   if (error instanceof ClientError && error.kind === 'security') {
     return bad(
       `${what} ${text}: ${error.message}`,
-      'Look at ssl.* and sasl.* in the file of --command-config.',
+      'Check the ssl.* and sasl.* settings in the --command-config file.',
     )
   }
   if (error instanceof ClientError && error.kind === 'timeout') {
     return bad(
-      `${what} ${text}: the port is open, but there is no answer to Kafka's first request`,
-      'It may be a TLS listener (see --command-config), or a proxy whose target is gone.',
+      `${what} ${text}: the port is open, but the ApiVersions request got no response`,
+      'It may be a TLS listener, which needs --command-config, or a proxy whose target is down.',
     )
   }
   return bad(
-    `${what} ${text}: the port is open, but it does not speak Kafka's protocol (${errorMessage(error)})`,
-    'It may be a TLS or SASL listener, which takes --command-config, or one for HTTP.',
+    `${what} ${text}: the port is open, but it does not use the Kafka protocol (${errorMessage(error)})`,
+    'It may be an HTTP port, or a TLS or SASL listener, which needs --command-config.',
   )
 }
 
@@ -142,7 +144,7 @@ async function checkCluster(
     if ((await quorumOf(cluster)) === 'silent') {
       findings.push(
         bad(
-          'there is no active controller: nothing can be created or changed, and no leader elected',
+          'there is no active controller, so metadata cannot change and leaders cannot be elected',
           'Start enough controllers for a majority.',
         ),
       )
@@ -176,13 +178,13 @@ async function checkAdvertised(
   bootstrap: readonly Address[],
   findings: Finding[],
 ): Promise<void> {
-  const what = `broker ${broker.nodeId} advertises`
+  const what = `broker ${broker.nodeId} at advertised address`
   const isKnown = bootstrap.some(({ host, port }) => host === broker.host && port === broker.port)
   if (isKnown) return
   if (isWildcard(broker.host)) {
     findings.push(
       bad(
-        `${what} ${formatAddress(broker)}, which is no address to connect to`,
+        `${what} ${formatAddress(broker)}: clients cannot connect to a wildcard address`,
         'Set advertised.listeners.',
       ),
     )
@@ -192,7 +194,7 @@ async function checkAdvertised(
   if (reached) return
   findings.push(
     doubtful(
-      'clients connect to the bootstrap address first, then only to what the brokers advertise',
+      'clients use the bootstrap address only at first, and then connect to the advertised addresses',
       `Set advertised.listeners of broker ${broker.nodeId} to an address that clients can reach.`,
     ),
   )
@@ -214,8 +216,8 @@ async function checkPartitions(cluster: Cluster, findings: Finding[]): Promise<v
     const [first] = leaderless
     findings.push(
       bad(
-        `${leaderless.length} partitions have no leader, ${first?.name}-${first?.partitionIndex} for one`,
-        'Start the brokers that hold them.',
+        `${leaderless.length} partitions have no leader, for example ${first?.name}-${first?.partitionIndex}`,
+        'Start the brokers that have their replicas.',
       ),
     )
   }
@@ -223,14 +225,17 @@ async function checkPartitions(cluster: Cluster, findings: Finding[]): Promise<v
     const [first] = lagging
     findings.push(
       doubtful(
-        `${lagging.length} partitions lack replicas in sync, ${first?.name}-${first?.partitionIndex} for one`,
-        "'weir topics list' shows which; start the missing brokers or wait for them to catch up.",
+        `${lagging.length} partitions are under-replicated, for example ${first?.name}-${first?.partitionIndex}`,
+        "'weir topics list' shows the affected topics. Start the missing brokers, or wait for them to catch up.",
       ),
     )
   }
   if (tookMs > MAX_CLOCK_STEP_MS) {
     findings.push(
-      doubtful(`metadata took ${Math.round(tookMs)} ms`, 'The broker or the network is slow.'),
+      doubtful(
+        `the metadata request took ${Math.round(tookMs)} ms`,
+        'The broker or the network is slow.',
+      ),
     )
   }
 }
@@ -241,23 +246,23 @@ async function checkTransactions(cluster: Cluster, findings: Finding[]): Promise
     // Kafka before 2.8 does not support the request.
     if (error instanceof ClientError && error.kind === 'unsupported') return []
     if (!isForbidden(error)) throw error
-    const advice = 'It takes a user who may read all topics that this one sees.'
-    findings.push(doubtful('this user may not look for hanging transactions', advice))
+    const advice = 'Run the check as a user that is authorized to read all these topics.'
+    findings.push(doubtful('this user is not authorized to check for hanging transactions', advice))
     return []
   })
   for (const transaction of hanging.slice(0, MAX_HANGING_FINDINGS)) {
     const { topic, partition, producer } = transaction
     findings.push(
       bad(
-        `a transaction of producer ${producer.producerId} hangs in ${topic}-${partition}: consumers with read_committed stop at offset ${producer.transactionStartOffset}`,
-        `End it with '${abortCommandOf(transaction)}'.`,
+        `producer ${producer.producerId} has a hanging transaction in ${topic}-${partition}, which blocks read_committed consumers at offset ${producer.transactionStartOffset}`,
+        `Abort it with '${abortCommandOf(transaction)}'.`,
       ),
     )
   }
   if (hanging.length > MAX_HANGING_FINDINGS) {
     findings.push(
       bad(
-        `${hanging.length} transactions hang in all`,
+        `there are ${hanging.length} hanging transactions in total`,
         "'weir transactions find-hanging' lists them.",
       ),
     )

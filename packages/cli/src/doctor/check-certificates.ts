@@ -23,7 +23,8 @@ export async function checkCertificates(settings: BrokerSettings): Promise<Findi
     if (!hasTls(securityProtocolOf(settings, name))) continue
     const problem = await problemOf(storesOf(settings, name))
     if (problem === null) continue
-    const advice = 'A start would end there: correct the file, its permissions or the passwords.'
+    const advice =
+      'The node would fail to start. Correct the file, its permissions or the passwords.'
     findings.push(bad(`listener ${name}: ${problem}`, advice))
   }
   return findings

@@ -52,6 +52,6 @@ export async function checkConfigFile(
     if (!(error instanceof OperatorError)) throw error
     return error.message
       .split('\n')
-      .map(line => bad(line, "'weir configs explain NAME' tells what a setting takes."))
+      .map(line => bad(line, "'weir configs explain NAME' shows the valid values of a setting."))
   }
 }

@@ -19,7 +19,12 @@ export async function checkDataDirectory(path: string): Promise<Finding[]> {
     entries = readdirSync(path, { withFileTypes: true })
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
-      return [bad(`there is no ${path}`, 'Correct the name; a start with it would create it.')]
+      return [
+        bad(
+          `${path} does not exist`,
+          'Check the path. A node that starts with it creates the directory.',
+        ),
+      ]
     }
     return [
       bad(
@@ -35,7 +40,7 @@ export async function checkDataDirectory(path: string): Promise<Finding[]> {
   } catch (error) {
     if (!(error instanceof DiskError)) throw error
     findings.push(
-      bad(error.message, `Look whether ${path} is a data directory, and its permissions.`),
+      bad(error.message, `Check that ${path} is a data directory and that this user can read it.`),
     )
   }
   return findings
@@ -43,7 +48,7 @@ export async function checkDataDirectory(path: string): Promise<Finding[]> {
 
 /** A start refuses such a directory: what happened and what to do. */
 const OF_KAFKA = (path: string): [string, string] => [
-  `${path} has data of Apache Kafka, which a node does not take over`,
+  `${path} contains Apache Kafka's data, which Weir cannot open`,
   'Start with an empty directory, and copy the topics with MirrorMaker.',
 ]
 
@@ -81,7 +86,7 @@ export async function acceptDamage(path: string): Promise<GivenUp> {
     return { logs, metadata: await acceptLostEntries(env, `${path}/metadata`) }
   } catch (error) {
     if (error instanceof DiskError && error.code === 'ELOCKED') {
-      throw new CommandError(`a broker uses ${path}: stop it first`, error)
+      throw new CommandError(`a running broker is using ${path}: stop it first`, error)
     }
     if (error instanceof OperatorError) throw new CommandError(error.message, error)
     throw error
@@ -96,7 +101,7 @@ async function checkLogs(path: string): Promise<Finding[]> {
       findings.push(
         bad(
           `${log.name}: offsets ${fromOffset} to ${toOffset - 1} cannot be read`,
-          'The rest is served. --accept-loss gives them up, so that readers pass over them.',
+          'All other offsets are served. Use --accept-loss to mark these as lost, so that consumers skip them.',
         ),
       )
     }
@@ -104,7 +109,7 @@ async function checkLogs(path: string): Promise<Finding[]> {
       findings.push(doubtful(`${log.name}: ${problem}`, ''))
     }
     for (const action of log.actions) {
-      findings.push(doubtful(`${log.name}: ${action}`, 'A start does this by itself.'))
+      findings.push(doubtful(`${log.name}: ${action}`, 'The node repairs this when it starts.'))
     }
   }
   const bytes = report.logs.reduce((sum, log) => sum + log.bytes, 0)
@@ -120,7 +125,8 @@ async function checkLogs(path: string): Promise<Finding[]> {
 
 function checkMeta(path: string, entries: readonly Dirent[]): Finding[] {
   if (!entries.some(entry => entry.name === 'meta.properties')) {
-    if (entries.length === 0) return [good(`${path} is empty: a start will format it`)]
+    if (entries.length === 0)
+      return [good(`${path} is empty and will be formatted at the first start`)]
     return [
       doubtful(
         `${path} has no meta.properties`,
@@ -132,7 +138,8 @@ function checkMeta(path: string, entries: readonly Dirent[]): Finding[] {
   try {
     text = readFileSync(join(path, 'meta.properties'), 'utf8')
   } catch (error) {
-    const advice = 'Ask as the user whom the broker runs as, or correct its permissions.'
+    const advice =
+      "Run this command as the broker's operating system user, or correct the permissions."
     return [bad(`${path}/meta.properties cannot be read (${errorMessage(error)})`, advice)]
   }
   const values = new Map(

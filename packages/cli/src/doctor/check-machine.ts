@@ -10,17 +10,20 @@ export function checkMachine(): Finding[] {
   if (Number.isFinite(openFiles)) {
     findings.push(
       openFiles >= ENOUGH_FILES
-        ? good(`${openFiles} open files are allowed`)
+        ? good(`the limit of open files is ${openFiles}`)
         : doubtful(
-            `only ${openFiles} open files are allowed`,
-            `Every connection and open segment takes one: 'ulimit -n ${ENOUGH_FILES}' before the start.`,
+            `the limit of open files is only ${openFiles}`,
+            `Each connection and open segment uses one. Run 'ulimit -n ${ENOUGH_FILES}' before starting the node.`,
           ),
     )
   }
   const year = new Date().getFullYear()
   if (year < 2024) {
     findings.push(
-      doubtful(`the clock says it is ${year}`, 'Set it: retention and timestamps depend on it.'),
+      doubtful(
+        `the system clock is set to ${year}`,
+        'Correct the clock, because retention and timestamps depend on it.',
+      ),
     )
   }
   return findings

@@ -36,7 +36,7 @@ t.test('lines are the same in every encoding and in pieces of every size', async
 
 t.test('a line that is not UTF-8 is named, and those before it were given', async t => {
   const bytes = Buffer.from('eins\nzwei\nfünf\n', 'latin1')
-  await t.rejects(linesOf(bytes, 1000), { message: /^line 3 is not UTF-8, perhaps Latin-1/ })
+  await t.rejects(linesOf(bytes, 1000), { message: /^line 3 is not UTF-8, and may be Latin-1/ })
 })
 
 t.test('an interrupted command gets no more lines', async t => {

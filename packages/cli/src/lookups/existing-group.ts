@@ -36,7 +36,7 @@ export async function refuseActiveGroup(cluster: Cluster, groupId: string): Prom
   const group = await describeGroup(cluster, groupId)
   if (group.error !== null || !ACTIVE_STATES.has(group.state)) return
   throw new CommandError(
-    `group '${groupId}' is ${group.state} with ${counted(group.members.length, 'member')}: stop them before its offsets are moved`,
+    `group '${groupId}' is ${group.state} with ${counted(group.members.length, 'member')}: stop the members before changing its offsets`,
   )
 }
 

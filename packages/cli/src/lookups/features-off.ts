@@ -20,6 +20,6 @@ export async function featuresOff(cluster: Cluster): Promise<FeatureOff[]> {
   return NEEDED.filter(({ name }) => !isOn(name)).map(({ name, level, effect }) => ({
     name,
     problem: `the feature ${name} is off, so ${effect}`,
-    advice: `After an upgrade it turns on once all brokers and controllers run the new version; the brokers' logs name the missing ones. If an operator set the feature levels, run 'kafka-features --bootstrap-server HOST:PORT upgrade --feature ${name}=${level}'.`,
+    advice: `After an upgrade, the feature is enabled once all brokers and controllers run the new version; the broker logs name the nodes that do not. If an operator set the feature levels, run 'kafka-features --bootstrap-server HOST:PORT upgrade --feature ${name}=${level}'.`,
   }))
 }

@@ -23,8 +23,8 @@ export function reconciliationOf(group: DescribedGroup, member: GroupMember): st
   const revoking = minus(member.assignment, target).length
   const waiting = minus(target, member.assignment).length
   const parts = [
-    revoking > 0 ? `gives up ${revoking}` : '',
-    waiting > 0 ? `waits for ${waiting}` : '',
+    revoking > 0 ? `revoking ${revoking}` : '',
+    waiting > 0 ? `waiting for ${waiting}` : '',
   ].filter(each => each !== '')
   return parts.length > 0 ? parts.join(', ') : `at epoch ${member.memberEpoch}`
 }

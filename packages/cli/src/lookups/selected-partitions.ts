@@ -9,7 +9,8 @@ export function topicsOrAll(args: {
   readonly all: boolean
   readonly topics: readonly string[]
 }): TopicSelection[] | null {
-  if (args.all === args.topics.length > 0) throw new UsageError('say which topics, or --all')
+  if (args.all === args.topics.length > 0)
+    throw new UsageError('name at least one topic, or pass --all')
   return args.all ? null : args.topics.map(parseTopicSelection)
 }
 
@@ -28,7 +29,7 @@ export async function selectedPartitions(
     const unknown = chosen.find(partition => !all.includes(partition))
     if (unknown !== undefined) {
       throw new CommandError(
-        `topic '${topic.name}' has ${all.length} partitions, and none is number ${unknown}`,
+        `topic '${topic.name}' has no partition ${unknown}: its partition count is ${all.length}`,
       )
     }
     return chosen.map(partition => ({ topic: topic.name, partition }))

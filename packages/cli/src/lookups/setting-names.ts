@@ -49,7 +49,7 @@ export async function refuseUnknownNames(
 export function noSuchSetting(name: string, known: readonly string[]): CommandError {
   const near = nearest(name, known)
   const advice = near === null ? '' : `: did you mean '${near}'?`
-  return new CommandError(`there is no setting '${name}' here${advice}`)
+  return new CommandError(`this resource has no setting '${name}'${advice}`)
 }
 
 /** Settings whose values must not be shown. */

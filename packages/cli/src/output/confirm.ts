@@ -14,13 +14,13 @@ export interface Confirmation {
 export async function confirm(io: CliIo, confirmation: Confirmation): Promise<void> {
   if (!io.isInteractive) {
     throw new CommandError(
-      `${confirmation.warning} Nothing was changed: nobody can be asked here, so add --yes to go on.`,
+      `${confirmation.warning} Nothing was changed, because there is no terminal to ask for confirmation. Add --yes to continue.`,
     )
   }
-  const question = `${confirmation.warning}\nType '${confirmation.expected}' to go on: `
+  const question = `${confirmation.warning}\nType '${confirmation.expected}' to continue: `
   const answer = await ask(io, question)
   if (answer.trim() !== confirmation.expected) {
-    throw new CommandError('Nothing was changed: the answer did not match.')
+    throw new CommandError('Nothing was changed, because the confirmation did not match.')
   }
 }
 

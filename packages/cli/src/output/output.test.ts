@@ -144,6 +144,6 @@ t.test(
     for (const input of ['y\n', '\n', '']) {
       await t.rejects(asked(input), CommandError, JSON.stringify(input))
     }
-    await t.rejects(confirm(memoryIo('x\n'), confirmation), /add --yes/)
+    await t.rejects(confirm(memoryIo('x\n'), confirmation), /Add --yes/)
   },
 )

@@ -7,14 +7,14 @@ export const COMMAND_TREE: readonly CommandNode[] = [
     usage: 'topics',
     describe: 'List, create, describe, change and delete topics',
     examples: [
-      ['$0 topics create orders --partitions 3', 'a topic of three partitions'],
-      ['$0 topics describe orders', 'its partitions, leaders and settings'],
-      ['$0 topics describe --under-replicated', 'what is not as safe as it should be'],
+      ['$0 topics create orders --partitions 3', 'create a topic with three partitions'],
+      ['$0 topics describe orders', 'show its partitions, leaders and settings'],
+      ['$0 topics describe --under-replicated', 'list under-replicated partitions'],
     ],
     children: [
       {
         usage: 'list',
-        describe: 'All topics',
+        describe: 'List topics',
         load: async () => (await import('../commands/topics/list.ts')).listTopicsCommand,
       },
       {
@@ -24,12 +24,12 @@ export const COMMAND_TREE: readonly CommandNode[] = [
       },
       {
         usage: 'describe [topics..]',
-        describe: 'Partitions, replicas, leaders and settings of topics, or what is not in order',
+        describe: 'Show the partitions, replicas, leaders and settings of topics',
         load: async () => (await import('../commands/topics/describe.ts')).describeTopicsCommand,
       },
       {
         usage: 'alter <topic>',
-        describe: 'Add partitions, change settings',
+        describe: 'Add partitions or change settings',
         load: async () => (await import('../commands/topics/alter.ts')).alterTopicCommand,
       },
       {
@@ -51,50 +51,53 @@ export const COMMAND_TREE: readonly CommandNode[] = [
   },
   {
     usage: 'consume <topics..>',
-    describe: 'Print records of topics, alone or as a member of a group',
+    describe: 'Print the records of topics, with or without a consumer group',
     load: async () => (await import('../commands/consume.ts')).consumeCommand,
   },
   {
     usage: 'offsets <topics..>',
-    describe: 'First and last offsets of partitions, or offsets by time',
+    describe: 'Show the start and end offsets of partitions, or find offsets by time',
     load: async () => (await import('../commands/offsets.ts')).offsetsCommand,
   },
   {
     usage: 'groups',
-    describe: 'Consumer and share groups: members, lag, offsets to reset, export and import',
+    describe: 'Inspect consumer and share groups, and reset, export or import their offsets',
     examples: [
-      ['$0 groups describe billing --watch', 'its lag, live'],
-      ['$0 groups reset-offsets billing orders --to earliest', 'what would change; add --execute'],
+      ['$0 groups describe billing --watch', 'watch the lag of a group'],
+      [
+        '$0 groups reset-offsets billing orders --to earliest',
+        'preview an offset reset; add --execute to apply it',
+      ],
     ],
     children: [
       {
         usage: 'list',
-        describe: 'All groups',
+        describe: 'List groups',
         load: async () => (await import('../commands/groups/list.ts')).listGroupsCommand,
       },
       {
         usage: 'describe <groups..>',
-        describe: 'State, offsets and lag of groups',
+        describe: 'Show the state, offsets and lag of groups',
         load: async () => (await import('../commands/groups/describe.ts')).describeGroupsCommand,
       },
       {
         usage: 'members <group>',
-        describe: 'Members of a group and what each has been assigned',
+        describe: 'List the members of a group and their assignments',
         load: async () => (await import('../commands/groups/members.ts')).groupMembersCommand,
       },
       {
         usage: 'reset-offsets <group> [topics..]',
-        describe: 'Move the committed offsets of a group; shows what it would do unless --execute',
+        describe: 'Reset the committed offsets of a group (a preview without --execute)',
         load: async () => (await import('../commands/groups/reset-offsets.ts')).resetOffsetsCommand,
       },
       {
         usage: 'export [groups..]',
-        describe: 'Print the committed offsets of groups, to be kept or imported elsewhere',
+        describe: 'Print the committed offsets of groups, for a backup or an import',
         load: async () => (await import('../commands/groups/export.ts')).exportGroupsCommand,
       },
       {
         usage: 'import <file>',
-        describe: 'Commit exported offsets; shows what it would do unless --execute',
+        describe: 'Commit exported offsets (a preview without --execute)',
         load: async () => (await import('../commands/groups/import.ts')).importGroupsCommand,
       },
       {
@@ -106,119 +109,122 @@ export const COMMAND_TREE: readonly CommandNode[] = [
   },
   {
     usage: 'schemas',
-    describe: 'Schemas of keys and values in the schema registry',
+    describe: 'Manage the schemas in the schema registry',
     examples: [
-      ['$0 schemas register orders-value order.avsc', 'for the values of topic orders'],
-      ['$0 schemas check orders-value order.avsc', 'whether it could be registered'],
+      [
+        '$0 schemas register orders-value order.avsc',
+        'register a schema for the values of the topic orders',
+      ],
+      ['$0 schemas check orders-value order.avsc', 'check whether a schema could be registered'],
     ],
     children: [
       {
         usage: 'list [prefix]',
-        describe: 'The newest schema of each subject',
+        describe: 'List the subjects with their latest schemas',
         load: async () => (await import('../commands/schemas/list.ts')).listSchemasCommand,
       },
       {
         usage: 'show [subject] [number]',
-        describe: 'The text of a schema',
+        describe: 'Print a schema',
         load: async () => (await import('../commands/schemas/show.ts')).showSchemaCommand,
       },
       {
         usage: 'register <subject> <file>',
-        describe: 'Add a schema to a subject',
+        describe: 'Register a schema under a subject',
         load: async () => (await import('../commands/schemas/register.ts')).registerSchemaCommand,
       },
       {
         usage: 'check <subject> <file>',
-        describe: 'Tell whether a schema is compatible with those of a subject, and why not',
+        describe: 'Check whether a schema is compatible with a subject',
         load: async () => (await import('../commands/schemas/check.ts')).checkSchemaCommand,
       },
       {
         usage: 'delete <subject> [number]',
-        describe: 'Hide a subject or one of its versions, or delete it for good',
+        describe: 'Delete a subject or one of its versions, softly or permanently',
         load: async () => (await import('../commands/schemas/delete.ts')).deleteSchemaCommand,
       },
     ],
   },
   {
     usage: 'queues',
-    describe: 'Queues: share groups with their topics and dead letters',
+    describe: 'Manage queues: share groups with their topics and dead-letter topics',
     examples: [
-      ['$0 queues create mails', 'a topic, its group and its dead letter topic'],
-      ['$0 queues list', 'what waits, is held, failed and died'],
-      ['$0 queues redrive mails --execute', 'dead letters go back to where they came from'],
+      ['$0 queues create mails', 'create a topic, its share group and its dead-letter topic'],
+      ['$0 queues list', 'count waiting, acquired, retrying and dead-lettered records'],
+      ['$0 queues redrive mails --execute', 'send dead-letter records back to their topic'],
     ],
     children: [
       {
         usage: 'list [groups..]',
-        describe: 'What waits, is held, failed and died, by queue or by tenant',
+        describe: 'Count waiting, acquired, retrying and dead-lettered records by queue or tenant',
         load: async () => (await import('../commands/queues/list.ts')).listQueuesCommand,
       },
       {
         usage: 'create <name>',
-        describe: 'Create a topic, its share group and its dead letter topic',
+        describe: 'Create a topic, its share group and its dead-letter topic',
         load: async () => (await import('../commands/queues/create.ts')).createQueueCommand,
       },
       {
         usage: 'peek <group> [topic]',
-        describe: 'The next records, without a delivery',
+        describe: 'Print the next records without acquiring them',
         load: async () => (await import('../commands/queues/peek.ts')).peekQueueCommand,
       },
       {
         usage: 'explain <topic> <partition> <offset>',
-        describe: 'The life of one record: who got it, when, and what came of it',
+        describe: 'Show the state and the delivery history of one record',
         load: async () => (await import('../commands/queues/explain.ts')).explainQueueCommand,
       },
       {
         usage: 'pause <group>',
-        describe: 'Members get no records, or none of one tenant',
+        describe: 'Pause deliveries to a group, or for one tenant',
         load: async () => (await import('../commands/queues/pause.ts')).pauseQueueCommand,
       },
       {
         usage: 'resume <group>',
-        describe: 'Go on after a pause',
+        describe: 'Resume paused deliveries',
         load: async () => (await import('../commands/queues/pause.ts')).resumeQueueCommand,
       },
       {
         usage: 'purge <group> [topic]',
-        describe: 'Give up what waits, of all, of a tenant or of a key',
+        describe: 'Skip all waiting records, or those of one tenant or key',
         load: async () => (await import('../commands/queues/purge.ts')).purgeQueueCommand,
       },
       {
         usage: 'redrive <group>',
-        describe: 'Send dead letters back; shows how many unless --execute',
+        describe: 'Send dead-letter records back to their topic (a preview without --execute)',
         load: async () => (await import('../commands/queues/redrive.ts')).redriveQueueCommand,
       },
     ],
   },
   {
     usage: 'transactions',
-    describe: 'Transactions: what is open, what hangs, and how to end it',
+    describe: 'List, describe and abort transactions, and find hanging ones',
     examples: [
-      ['$0 transactions list --state Ongoing', 'what is open now'],
-      ['$0 transactions find-hanging', 'what nobody will end'],
+      ['$0 transactions list --state Ongoing', 'list the open transactions'],
+      ['$0 transactions find-hanging', 'find hanging transactions'],
     ],
     children: [
       {
         usage: 'list',
-        describe: 'All transactional ids and their states',
+        describe: 'List transactional ids and their states',
         load: async () =>
           (await import('../commands/transactions/list.ts')).listTransactionsCommand,
       },
       {
         usage: 'describe <transactions..>',
-        describe: 'Producer, state and partitions of transactional ids',
+        describe: 'Show the producer, state and partitions of transactional ids',
         load: async () =>
           (await import('../commands/transactions/describe.ts')).describeTransactionsCommand,
       },
       {
         usage: 'abort [transaction]',
-        describe: 'Fence a producer and abort its transaction, or end one that hangs',
+        describe: 'Fence a producer and abort its transaction, or abort a hanging transaction',
         load: async () =>
           (await import('../commands/transactions/abort.ts')).abortTransactionCommand,
       },
       {
         usage: 'find-hanging [topics..]',
-        describe: 'Transactions that hold up readers and that no coordinator will end',
+        describe: 'Find hanging transactions, which block read_committed consumers',
         load: async () =>
           (await import('../commands/transactions/find-hanging.ts')).findHangingCommand,
       },
@@ -226,20 +232,20 @@ export const COMMAND_TREE: readonly CommandNode[] = [
   },
   {
     usage: 'cluster',
-    describe: 'Brokers and controllers of the cluster',
+    describe: 'Describe the cluster and unregister brokers',
     examples: [
-      ['$0 cluster describe', 'who is in the cluster'],
-      ['$0 cluster unregister 4', 'forget a broker that will not come back'],
+      ['$0 cluster describe', 'list the nodes'],
+      ['$0 cluster unregister 4', 'remove a retired broker'],
     ],
     children: [
       {
         usage: 'describe',
-        describe: 'Nodes with their roles, racks and states',
+        describe: 'List the nodes with their roles, racks and states',
         load: async () => (await import('../commands/cluster/describe.ts')).describeClusterCommand,
       },
       {
         usage: 'unregister <broker>',
-        describe: 'Forget a broker that will not come back',
+        describe: 'Remove a retired broker from the cluster',
         load: async () =>
           (await import('../commands/cluster/unregister.ts')).unregisterBrokerCommand,
       },
@@ -247,15 +253,15 @@ export const COMMAND_TREE: readonly CommandNode[] = [
   },
   {
     usage: 'quorum',
-    describe: 'The controllers that keep the metadata',
+    describe: 'Inspect the metadata quorum and change its voters',
     examples: [
-      ['$0 quorum status', 'who leads, who votes, who is behind'],
-      ['$0 quorum add 4 --controller-listen 10.0.0.4:10092', 'one voter more'],
+      ['$0 quorum status', 'show the leader, the voters and observers, and their lag'],
+      ['$0 quorum add 4 --controller-listen 10.0.0.4:10092', 'add a voter'],
     ],
     children: [
       {
         usage: 'status',
-        describe: 'Leader, voters and observers of the metadata quorum',
+        describe: 'Show the leader, voters and observers of the metadata quorum',
         load: async () => (await import('../commands/quorum/status.ts')).quorumStatusCommand,
       },
       {
@@ -265,7 +271,7 @@ export const COMMAND_TREE: readonly CommandNode[] = [
       },
       {
         usage: 'remove <node>',
-        describe: 'Take a voter out',
+        describe: 'Remove a voter',
         load: async () => (await import('../commands/quorum/remove.ts')).removeVoterCommand,
       },
     ],
@@ -274,29 +280,29 @@ export const COMMAND_TREE: readonly CommandNode[] = [
     usage: 'reassign',
     describe: 'Move replicas to other brokers',
     examples: [
-      ['$0 reassign move orders --to 1-4', 'what would move; add --execute'],
-      ['$0 reassign verify --wait', 'until it is done'],
+      ['$0 reassign move orders --to 1-4', 'preview a reassignment; add --execute to start it'],
+      ['$0 reassign verify --wait', 'wait until it is complete'],
     ],
     children: [
       {
         usage: 'move [topics..]',
-        describe: 'Spread replicas over brokers and racks; shows what it would do unless --execute',
+        describe: 'Spread replicas over brokers and racks (a preview without --execute)',
         load: async () => (await import('../commands/reassign/move.ts')).moveReplicasCommand,
       },
       {
         usage: 'list',
-        describe: 'Moves under way',
+        describe: 'List the reassignments in progress',
         load: async () => (await import('../commands/reassign/list.ts')).listReassignmentsCommand,
       },
       {
         usage: 'verify [topics..]',
-        describe: 'Tell whether moves are done, and remove their throttle then',
+        describe: 'Check whether reassignments are complete, and then remove their throttle',
         load: async () =>
           (await import('../commands/reassign/verify.ts')).verifyReassignmentsCommand,
       },
       {
         usage: 'cancel [topics..]',
-        describe: 'Take moves back that are under way',
+        describe: 'Cancel reassignments in progress',
         load: async () =>
           (await import('../commands/reassign/cancel.ts')).cancelReassignmentsCommand,
       },
@@ -304,7 +310,7 @@ export const COMMAND_TREE: readonly CommandNode[] = [
   },
   {
     usage: 'elect-leaders [topics..]',
-    describe: 'Let the preferred replicas lead again, or accept an unclean leader',
+    describe: 'Run a preferred or an unclean leader election',
     load: async () => (await import('../commands/elect-leaders.ts')).electLeadersCommand,
   },
   {
@@ -312,12 +318,13 @@ export const COMMAND_TREE: readonly CommandNode[] = [
     describe: 'Read, change and explain settings of topics, brokers and groups',
     examples: [
       ['$0 configs set topic/orders retention.ms=3600000', 'keep records for an hour'],
-      ['$0 configs explain retention.ms', 'what it means'],
+      ['$0 configs explain retention.ms', 'explain a setting'],
     ],
     children: [
       {
         usage: 'get <resource> [names..]',
-        describe: 'Settings of topic/NAME, broker/ID, broker (all of them) or group/NAME',
+        describe:
+          'Show the settings of topic/NAME, broker/ID, broker (the cluster-wide default) or group/NAME',
         load: async () => (await import('../commands/configs/get.ts')).getConfigsCommand,
       },
       {
@@ -327,62 +334,65 @@ export const COMMAND_TREE: readonly CommandNode[] = [
       },
       {
         usage: 'unset <resource> <names..>',
-        describe: 'Go back to the defaults',
+        describe: 'Restore the default values of settings',
         load: async () => (await import('../commands/configs/unset.ts')).unsetConfigsCommand,
       },
       {
         usage: 'explain <name>',
-        describe: 'Meaning, type, default and range of a setting',
+        describe: 'Show the meaning, type, default and valid values of a setting',
         load: async () => (await import('../commands/configs/explain.ts')).explainConfigCommand,
       },
     ],
   },
   {
     usage: 'acls',
-    describe: 'Who may do what',
+    describe: 'Manage access control lists (ACLs)',
     examples: [
-      ['$0 acls add alice read,write topic/orders', 'she may consume and produce'],
-      ['$0 acls why alice write topic/orders', 'which rule decides'],
-      ['$0 acls suggest billing', 'what an application needs'],
+      ['$0 acls add alice read,write topic/orders', 'let alice consume and produce'],
+      ['$0 acls why alice write topic/orders', 'show which rule decides'],
+      ['$0 acls suggest billing', 'list the ACLs that an application needs'],
     ],
     children: [
       {
         usage: 'list [resource]',
-        describe: 'ACLs of a resource, of a user, or all',
+        describe: 'List all ACLs, or those of a resource or a user',
         load: async () => (await import('../commands/acls/list.ts')).listAclsCommand,
       },
       {
         usage: 'add <user> <operations> <resource>',
-        describe: 'Allow or deny something',
+        describe: 'Add an ACL that allows or denies operations',
         load: async () => (await import('../commands/acls/change.ts')).addAclCommand,
       },
       {
         usage: 'remove <user> <operations> <resource>',
-        describe: 'Take an ACL away',
+        describe: 'Remove an ACL',
         load: async () => (await import('../commands/acls/change.ts')).removeAclCommand,
       },
       {
         usage: 'why <user> <operation> <resource>',
-        describe: 'Whether somebody may do something, and the rule that decides',
+        describe: 'Show whether a user is authorized for an operation, and which rule decides',
         load: async () => (await import('../commands/acls/why.ts')).whyAclCommand,
       },
       {
         usage: 'suggest <user>',
-        describe: 'The ACLs that the last requests of a user needed',
+        describe: "List the ACLs that a user's recent requests needed",
         load: async () => (await import('../commands/acls/suggest.ts')).suggestAclsCommand,
       },
     ],
   },
   {
     usage: 'quotas',
-    describe: 'How much users, clients and addresses may use',
+    describe: 'Manage the quotas of users, clients and IP addresses',
     examples: [
-      ['$0 quotas set user/alice producer_byte_rate=1000000', 'a megabyte per second and broker'],
+      [
+        '$0 quotas set user/alice producer_byte_rate=1000000',
+        'allow one megabyte per second on each broker',
+      ],
     ],
     children: [
       {
         usage: 'list',
-        describe: 'All quotas',
+        describe: 'List quotas',
         load: async () => (await import('../commands/quotas/list.ts')).listQuotasCommand,
       },
       {
@@ -399,15 +409,15 @@ export const COMMAND_TREE: readonly CommandNode[] = [
   },
   {
     usage: 'log',
-    describe: 'Look into log files',
+    describe: 'Inspect log files',
     examples: [
-      ['$0 log dump data/orders-0/*.log', 'the batches of a partition'],
-      ['$0 log dump data/orders-0/*.index', 'the entries of its indexes'],
+      ['$0 log dump data/orders-0/*.log', 'print the batches of a partition'],
+      ['$0 log dump data/orders-0/*.index', 'print the entries of its indexes'],
     ],
     children: [
       {
         usage: 'dump <files..>',
-        describe: 'Batches and records of segment and index files, verified',
+        describe: 'Print and verify the contents of segment and index files',
         load: async () => (await import('../commands/log/dump.ts')).dumpLogCommand,
       },
     ],

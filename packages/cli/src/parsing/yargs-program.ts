@@ -86,8 +86,8 @@ class YargsProgram {
       .example('$0 start', 'run a broker on 127.0.0.1:9092')
       .example('$0 topics create orders --partitions 3', 'create a topic')
       .example('echo hello | $0 produce orders', 'send a record')
-      .example('$0 consume orders --from earliest --exit', 'print what is there')
-      .epilogue("'weir COMMAND --help' tells more about each, with examples.")
+      .example('$0 consume orders --from earliest --exit', 'print the existing records')
+      .epilogue("Run 'weir COMMAND --help' for the options and examples of a command.")
       .demandCommand(1, missingCommand([], tree))
   }
 
@@ -178,7 +178,7 @@ class YargsProgram {
     if (isValue) return missingCommand(path.map(nodeName), level)
     const prefix = ['weir', ...path.map(nodeName)].join(' ')
     const advice =
-      near === null ? `there are ${names.join(', ')}` : `did you mean '${prefix} ${near}'?`
+      near === null ? `choose from ${names.join(', ')}` : `did you mean '${prefix} ${near}'?`
     return `'${prefix}' has no command '${word}': ${advice}`
   }
 }

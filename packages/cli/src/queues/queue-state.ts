@@ -53,8 +53,8 @@ export async function shareGroupIds(
     if (group.type === 'share' && group.error === null) continue
     const isMissing = group.error !== null || group.state === 'Dead'
     const message = isMissing
-      ? `${await unknownGroup(cluster, name)}; a share group begins with its first worker`
-      : `group '${name}' is no share group: queues have share groups`
+      ? `${await unknownGroup(cluster, name)}; a share group is created when its first consumer joins`
+      : `group '${name}' is not a share group, so it is not a queue`
     throw new CommandError(message)
   }
   return names

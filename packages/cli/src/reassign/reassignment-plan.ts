@@ -67,7 +67,7 @@ export function parsePlan(text: string): PlacedPartition[] {
       throw new CommandError(`the plan names a broker twice for ${topic}-${partition}`)
     }
     if (seen.has(partitionKey(place)))
-      throw new CommandError(`the plan has ${topic}-${partition} twice`)
+      throw new CommandError(`the plan lists ${topic}-${partition} twice`)
     seen.add(partitionKey(place))
   }
   return places
@@ -86,10 +86,14 @@ export function parsePlaces(text: string): PlacedPartition[] {
   }
   const { partitions, version } = asObject(document)
   if (version !== undefined && version !== 1) {
-    throw new CommandError(`the plan has version ${JSON.stringify(version)}, only 1 is known`)
+    throw new CommandError(
+      `the plan has version ${JSON.stringify(version)}, but only version 1 is supported`,
+    )
   }
   if (!Array.isArray(partitions) || partitions.length === 0) {
-    throw new CommandError('the plan names no partitions: {"version":1,"partitions":[...]}')
+    throw new CommandError(
+      'the plan lists no partitions; its format is {"version":1,"partitions":[...]}',
+    )
   }
   return partitions.map((item: unknown, index) => {
     const { topic, partition, replicas } = asObject(item)

@@ -46,7 +46,10 @@ export class RecordSchemas {
         return Buffer.concat([prefix, codec.encode(parseJson(text))])
       } catch (error) {
         if (!(error instanceof DataError) && !(error instanceof SchemaError)) throw error
-        throw new CommandError(`${what} does not fit schema ${schema.id}: ${error.message}`, error)
+        throw new CommandError(
+          `${what} does not match schema ${schema.id}: ${error.message}`,
+          error,
+        )
       }
     }
   }
@@ -75,7 +78,7 @@ export class RecordSchemas {
       if (!(error instanceof DataError) && !(error instanceof SchemaError)) throw error
       const where = `${record.topic}-${record.partition} at offset ${record.offset}`
       throw new CommandError(
-        `the ${part} of ${where} is no data of its schema: ${error.message}`,
+        `the ${part} of ${where} cannot be decoded with its schema: ${error.message}`,
         error,
       )
     }

@@ -5,7 +5,7 @@ import type { ConnectArguments } from '../connection/connect.ts'
 export const registryOption = {
   registry: {
     type: 'string',
-    describe: 'Address of the schema registry, http://HOST:PORT (or WEIR_REGISTRY)',
+    describe: 'The URL of the schema registry, such as http://HOST:PORT (or WEIR_REGISTRY)',
     defaultDescription: 'port 8080 of the first broker',
     requiresArg: true,
   },

@@ -6,11 +6,11 @@ import { readText } from '../io/read-text.ts'
 import type { NewSchema, Reference } from './registry-client.ts'
 
 export const schemaFilePositionals = {
-  subject: { type: 'string', demandOption: true, describe: 'A subject, as orders-value' },
+  subject: { type: 'string', demandOption: true, describe: 'A subject, such as orders-value' },
   file: {
     type: 'string',
     demandOption: true,
-    describe: 'File with the schema; - for standard input',
+    describe: 'The schema file, or - for standard input',
   },
 } as const satisfies Record<string, Options>
 
@@ -18,8 +18,9 @@ export const schemaFileOptions = {
   type: {
     type: 'string',
     choices: SCHEMA_TYPES,
-    describe: 'Kind of schema',
-    defaultDescription: 'by the name: .proto, .json (JSON Schema), else Avro',
+    describe: 'The schema type',
+    defaultDescription:
+      'by file extension: .proto is Protobuf, .json is JSON Schema, and others are Avro',
   },
   reference: {
     alias: 'r',
@@ -27,7 +28,7 @@ export const schemaFileOptions = {
     array: true,
     default: [] as string[],
     defaultDescription: 'none',
-    describe: 'A schema that this one uses, NAME=SUBJECT or NAME=SUBJECT@VERSION (repeatable)',
+    describe: 'A schema reference, as NAME=SUBJECT or NAME=SUBJECT@VERSION (repeatable)',
     nargs: 1,
   },
 } as const satisfies Record<string, Options>

@@ -36,7 +36,7 @@ export function parseOperations(text: string): AclOperation[] {
       near === null
         ? `one of ${words.map(operationWord).join(', ')}`
         : `did you mean '${operationWord(near)}'?`
-    throw new UsageError(`'${word}' is no operation: ${advice}`)
+    throw new UsageError(`'${word}' is not an operation: ${advice}`)
   })
 }
 
@@ -54,7 +54,7 @@ export function parsePattern(text: string): AclPattern {
   const name = text.slice(slash + 1)
   if (slash < 0 || resourceType === undefined || name === '') {
     const types = [...TYPES.keys()].map(type => `${type}/NAME`)
-    throw new UsageError(`'${text}' is no resource: write cluster, ${types.join(', ')}`)
+    throw new UsageError(`'${text}' is not a resource: use cluster, ${types.join(', ')}`)
   }
   if (name === '*' || !name.endsWith('*')) return { resourceType, name, patternType: 'LITERAL' }
   return { resourceType, name: name.slice(0, -1), patternType: 'PREFIXED' }

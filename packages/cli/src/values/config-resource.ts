@@ -20,11 +20,11 @@ export function parseConfigResource(text: string): ConfigResource {
   const name = at < 0 ? '' : text.slice(at + 1)
   if (type === undefined || (name === '' && type !== 'broker')) {
     throw new UsageError(
-      `'${text}' has no settings: write topic/NAME, broker/ID, broker (the default of all) or group/NAME`,
+      `'${text}' is not a resource with settings: use topic/NAME, broker/ID, broker (the cluster-wide default) or group/NAME`,
     )
   }
   if (type === 'broker' && name !== '' && !/^\d+$/.test(name)) {
-    throw new UsageError(`brokers have numbers: broker/1, not '${text}'`)
+    throw new UsageError(`a broker id must be a number, as in broker/1, not '${text}'`)
   }
   return { type, name }
 }

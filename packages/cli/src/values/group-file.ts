@@ -42,7 +42,7 @@ function parseJson(text: string): ExportedGroup[] {
   }
   const groups = field(file, 'groups')
   if (field(file, 'format') !== FORMAT || !Array.isArray(groups)) {
-    throw new CommandError("the file is not one of 'weir groups export'")
+    throw new CommandError("the file was not written by 'weir groups export'")
   }
   return groups.map(each => {
     const group = field(each, 'group')
@@ -68,7 +68,7 @@ function checkedOffset(group: string, from: unknown): CommittedOffset {
     isInteger(leaderEpoch, -1, MAX_PARTITION) &&
     typeof metadata === 'string'
   if (!isRight) {
-    throw new CommandError(`group '${group}' has an offset that is none: ${JSON.stringify(from)}`)
+    throw new CommandError(`group '${group}' has an invalid offset: ${JSON.stringify(from)}`)
   }
   return { topic, partition, offset, leaderEpoch, metadata }
 }

@@ -15,7 +15,7 @@ import { CommandError } from '../errors.ts'
 import type { LineParser, ParsedRecord } from './record-input.ts'
 
 const JSON_LINES =
-  "is no whole record: each has a line of its own, which 'jq -c .' makes of objects and 'jq -c .[]' of a list"
+  "is not a complete record: put each record on one line, with 'jq -c .' for objects or 'jq -c .[]' for an array"
 
 /**
  * Parses `{"key": "k", "value": "v" | {...}, "headers": {"a": "b"}, "partition": 0, "timestamp":
@@ -56,7 +56,7 @@ function fieldsOf(text: string, line: number): JsonObject {
   }
   if (isArray(parsed)) throw new CommandError(`line ${line} ${JSON_LINES}`)
   if (isObject(parsed)) return parsed
-  throw new CommandError(`line ${line} is not an object with "value" and perhaps "key"`)
+  throw new CommandError(`line ${line} is not an object with "value" and an optional "key"`)
 }
 
 function partOf(fields: JsonObject, name: 'key' | 'value', line: number): Buffer | string | null {
@@ -74,7 +74,7 @@ function textOf(value: JsonValue | undefined): string | null {
 function bytesOf(value: JsonValue, what: string): Buffer {
   // Long ones may have line ends.
   const bytes = typeof value === 'string' ? bytesOfBase64(value.replace(/\s/g, '')) : null
-  if (bytes === null) throw new CommandError(`${what} is no text in base64`)
+  if (bytes === null) throw new CommandError(`${what} is not a base64 string`)
   return bytes
 }
 

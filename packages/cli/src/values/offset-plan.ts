@@ -55,9 +55,9 @@ export async function planMoves(
 
 function noteOf({ wanted, to }: PlannedOffset, target: MoveTarget): string {
   if (wanted === null)
-    return target.kind === 'time' ? 'no record is that new' : 'nothing was committed'
+    return target.kind === 'time' ? 'no record is at or after that time' : 'nothing was committed'
   if (wanted < to) return `${wanted} is before the first record`
-  return wanted > to ? `${wanted} is beyond the end` : ''
+  return wanted > to ? `${wanted} is after the log end offset` : ''
 }
 
 /**

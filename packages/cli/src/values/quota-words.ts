@@ -10,10 +10,10 @@ const TYPES: ReadonlyMap<string, QuotaEntityType> = new Map<string, QuotaEntityT
 ])
 
 export const QUOTAS: ReadonlyMap<string, string> = new Map([
-  ['producer_byte_rate', 'bytes per second that may be produced'],
-  ['consumer_byte_rate', 'bytes per second that may be consumed'],
-  ['request_percentage', 'time of a broker, in percent'],
-  ['controller_mutation_rate', 'partitions per second that may be created or deleted'],
+  ['producer_byte_rate', 'the produce rate in bytes per second'],
+  ['consumer_byte_rate', 'the fetch rate in bytes per second'],
+  ['request_percentage', "the share of a broker's time, in percent"],
+  ['controller_mutation_rate', 'the number of partitions created or deleted per second'],
   ['connection_creation_rate', 'new connections per second (ip)'],
 ])
 
@@ -25,7 +25,7 @@ export function parseQuotaEntity(text: string): QuotaEntityNames {
     const name = part.slice(slash + 1)
     if (slash < 0 || type === undefined || name === '') {
       throw new UsageError(
-        `'${part}' has no quotas: write user/NAME, client/ID or ip/ADDRESS, '*' for the default`,
+        `'${part}' is not a quota entity: use user/NAME, client/ID or ip/ADDRESS, with the name '*' for the default`,
       )
     }
     names[type] = name === '*' ? null : name

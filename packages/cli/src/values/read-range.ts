@@ -43,7 +43,7 @@ export function parseStart(text: string, nowMs: number = Date.now()): Start {
   }
   if (/^\d{4}-/.test(text)) return { kind: 'time', timestampMs: parseTimestampMs(text) }
   throw new UsageError(
-    `'${text}' is no place in a log: write earliest, latest, an offset, -N, a time as 2026-01-31T12:00, or a duration as 1h`,
+    `'${text}' is not a position: use earliest, latest, an offset, -N, a time such as 2026-01-31T12:00, or a duration such as 1h`,
   )
 }
 

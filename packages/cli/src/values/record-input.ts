@@ -32,7 +32,9 @@ export function parseLineRecord({ key, keySeparator, isEmptyNull }: LineOptions)
       if (text.trim() === '') return null
       const at = text.indexOf(keySeparator)
       if (at < 0) {
-        throw new CommandError(`line ${number} has no key: '${keySeparator}' is not in it`)
+        throw new CommandError(
+          `line ${number} has no key: it does not contain the separator '${keySeparator}'`,
+        )
       }
       recordKey = text.slice(0, at)
       value = text.slice(at + keySeparator.length)

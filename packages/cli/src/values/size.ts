@@ -18,7 +18,7 @@ export function parseBytes(text: string, option: string): number {
   const unit = UNIT_BYTES.get(match?.[2]?.toLowerCase() ?? '')
   const bytes = Math.round(Number(match?.[1]) * (unit ?? Number.NaN))
   if (!Number.isSafeInteger(bytes) || bytes < 1) {
-    throw new UsageError(`${option} takes a size as in 50MB or 10MiB, not '${text}'`)
+    throw new UsageError(`${option} takes a size such as 50MB or 10MiB, not '${text}'`)
   }
   return bytes
 }

@@ -149,7 +149,7 @@ export async function recentNeeds(cluster: Cluster, principal: string): Promise<
     }),
   )
   return answers.flatMap(({ errorCode, needs }) => {
-    checkCode(errorCode, `needs of ${principal}`)
+    checkCode(errorCode, `recent requests of ${principal}`)
     return needs.map(need => ({
       operation: wordOf(ACL_OPERATIONS, need.operation),
       resourceType: wordOf(ACL_RESOURCE_TYPES, need.resourceType),

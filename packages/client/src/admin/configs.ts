@@ -156,7 +156,7 @@ export async function listConfigResources(
       resourceTypes: [CONFIG_RESOURCE_TYPES[type]],
     }),
   )
-  checkCode(answer.errorCode, 'resources with settings')
+  checkCode(answer.errorCode, 'configuration resources')
   return answer.configResources.map(resource => resource.resourceName)
 }
 

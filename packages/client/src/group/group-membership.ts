@@ -130,7 +130,10 @@ export class GroupMembership {
     if (offsets.length === 0) return
     const generation = this.#generation
     if (generation === null) {
-      throw new KafkaError('REBALANCE_IN_PROGRESS', `group '${this.#options.groupId}' rebalances`)
+      throw new KafkaError(
+        'REBALANCE_IN_PROGRESS',
+        `group '${this.#options.groupId}' is rebalancing`,
+      )
     }
     const outcomes = await commitGroupOffsets(this.#cluster, this.#options.groupId, offsets, {
       ...generation,

@@ -158,7 +158,9 @@ export class AuthenticatedSocket implements Socket {
     const { settings, getToken, timeoutMs } = this.#parts
     const { clock } = this.#env
     const timer = clock.after(timeoutMs, () => {
-      this.#lost(new NetError('ETIMEDOUT', `no answer to the log-in within ${timeoutMs} ms`))
+      this.#lost(
+        new NetError('ETIMEDOUT', `authentication did not complete within ${timeoutMs} ms`),
+      )
     })
     try {
       const exchange: Exchange = (api, version, body) => this.#exchange(api, version, body)
@@ -176,14 +178,14 @@ export class AuthenticatedSocket implements Socket {
     const renewing = this.#logIn().then(
       () => this.#release(),
       error => {
-        this.#env.log.warn('the connection ends: logging in again failed', {
+        this.#env.log.warn('closing the connection: re-authentication failed', {
           peer: `${this.remoteAddress}:${this.remotePort}`,
           reason: errorMessage(error),
         })
         this.#socket.destroy()
       },
     )
-    this.#env.log.background(renewing, 'logging in again')
+    this.#env.log.background(renewing, 're-authentication')
   }
 
   #release(): void {
@@ -218,7 +220,10 @@ export class AuthenticatedSocket implements Socket {
     const waiting = this.#waiting
     this.#waiting = null
     if (frame.readInt32BE(0) === this.#lastCorrelationId) waiting?.resolve(frame)
-    else waiting?.reject(new ClientError('closed', 'the broker mixed up its answers to the log-in'))
+    else
+      waiting?.reject(
+        new ClientError('closed', 'the broker sent authentication responses out of order'),
+      )
   }
 
   /** Fails all waiting responses. */

@@ -19,8 +19,8 @@ const of = (settings: Record<string, string>): ClientSecurity =>
 t.test('what a client cannot honour is refused, and no message has the password', t => {
   const sasl = { 'security.protocol': 'SASL_SSL', 'sasl.jaas.config': JAAS }
   const refused: [string, Record<string, string>, RegExp][] = [
-    ['an unknown protocol', { 'security.protocol': 'TLS' }, /'TLS', known are PLAINTEXT, SSL/],
-    ['Kerberos, the default', sasl, /sasl\.mechanism is GSSAPI, known are PLAIN/],
+    ['an unknown protocol', { 'security.protocol': 'TLS' }, /'TLS' is not supported: use one of PLAINTEXT, SSL/],
+    ['Kerberos, the default', sasl, /sasl\.mechanism GSSAPI is not supported PLAIN/],
     ['no user', { ...sasl, 'sasl.mechanism': 'PLAIN', 'sasl.jaas.config': '' }, /takes username/],
     [
       'a broken configuration',
@@ -30,18 +30,18 @@ t.test('what a client cannot honour is refused, and no message has the password'
     [
       'a class that encrypts',
       { 'security.protocol': 'SSL', 'ssl.engine.factory.class': 'org.x.Y' },
-      /ssl\.engine\.factory\.class names a class of the JVM/,
+      /ssl\.engine\.factory\.class names a Java class/,
     ],
     [
       'a class that logs in',
       { ...sasl, 'sasl.mechanism': 'PLAIN', 'sasl.login.callback.handler.class': 'org.x.Y' },
-      /cannot be loaded/,
+      /cannot load/,
     ],
     ['no token', { ...sasl, 'sasl.mechanism': 'OAUTHBEARER' }, /token\.endpoint\.url/],
     [
       'old TLS',
       { 'security.protocol': 'SSL', 'ssl.enabled.protocols': 'TLSv1' },
-      /spoken are TLSv1\.2/,
+      /only TLSv1\.2/,
     ],
   ]
   for (const [name, settings, message] of refused) {
@@ -138,7 +138,7 @@ t.test(
     await write('half of a')
     await connect()
     t.equal(shown[2], shown[0])
-    t.match(warnings, [/the old one stays/])
+    t.match(warnings, [/keeping the old one/])
     await write(key + certificate + certificate)
     await connect()
     t.ok((shown[3]?.certificate?.length ?? 0) > (shown[0]?.certificate?.length ?? 0))

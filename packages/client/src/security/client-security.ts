@@ -77,12 +77,14 @@ const LOGIN_HANDLER = 'sasl.login.callback.handler.class'
 export function clientSecurityOf(properties: Properties): ClientSecurity {
   const protocol = (textOf(properties, 'security.protocol') ?? 'PLAINTEXT').toUpperCase()
   if (!PROTOCOLS.includes(protocol)) {
-    throw refusal(`security.protocol is '${protocol}', known are ${PROTOCOLS.join(', ')}`)
+    throw refusal(
+      `security.protocol '${protocol}' is not supported: use one of ${PROTOCOLS.join(', ')}`,
+    )
   }
   if (protocol === 'PLAINTEXT') return IN_THE_CLEAR
   for (const key of CLASSES) {
     if (textOf(properties, key) !== null) {
-      throw refusal(`${key} names a class of the JVM, which cannot be loaded here`)
+      throw refusal(`${key} names a Java class, which Weir cannot load`)
     }
   }
   return {
@@ -111,7 +113,7 @@ function tlsOf(properties: Properties): TlsSettings {
   const checked = properties.get('ssl.endpoint.identification.algorithm')?.trim() ?? 'https'
   if (checked !== '' && checked.toLowerCase() !== 'https') {
     throw refusal(
-      `ssl.endpoint.identification.algorithm is '${checked}', known are https and nothing`,
+      `ssl.endpoint.identification.algorithm '${checked}' is not supported: use https or an empty value`,
     )
   }
   return {
@@ -148,7 +150,9 @@ export function tlsVersions(enabled: readonly string[]): {
   const has12 = enabled.length === 0 || enabled.includes('TLSv1.2')
   const has13 = enabled.length === 0 || enabled.includes('TLSv1.3')
   if (!has12 && !has13) {
-    throw refusal(`ssl.enabled.protocols is ${enabled.join()}, spoken are TLSv1.2 and TLSv1.3`)
+    throw refusal(
+      `ssl.enabled.protocols is ${enabled.join()}, but only TLSv1.2 and TLSv1.3 are supported`,
+    )
   }
   return { minVersion: has12 ? 'TLSv1.2' : 'TLSv1.3', maxVersion: has13 ? 'TLSv1.3' : 'TLSv1.2' }
 }
@@ -181,17 +185,17 @@ function loginOf(properties: Properties): LoginSettings {
   const jaas = text === null ? null : parsedJaas(text)
   if (mechanism === 'OAUTHBEARER') return { mechanism, token: tokenSource(properties, jaas) }
   if (textOf(properties, LOGIN_HANDLER) !== null) {
-    throw refusal(`${LOGIN_HANDLER} names a class of the JVM, which cannot be loaded here`)
+    throw refusal(`${LOGIN_HANDLER} names a Java class, which Weir cannot load`)
   }
   if (mechanism !== 'PLAIN' && !isScramMechanism(mechanism)) {
     throw refusal(
-      `sasl.mechanism is ${mechanism}, known are PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER`,
+      `sasl.mechanism ${mechanism} is not supported: use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER`,
     )
   }
   const user = jaas?.options.get('username') ?? ''
   const password = jaas?.options.get('password') ?? ''
   if (user === '' || password === '') {
-    throw refusal(`${mechanism} takes username="..." and password="..." in sasl.jaas.config`)
+    throw refusal(`${mechanism} needs username="..." and password="..." in sasl.jaas.config`)
   }
   if (mechanism === 'PLAIN') return { mechanism, user, password }
   const isToken = jaas?.options.get('tokenauth')?.toLowerCase() === 'true'
@@ -210,7 +214,7 @@ function tokenSource(properties: Properties, jaas: JaasConfig | null): TokenSour
   const url = textOf(properties, 'sasl.oauthbearer.token.endpoint.url')
   if (url === null) {
     throw refusal(
-      'OAUTHBEARER takes its token from sasl.oauthbearer.token.endpoint.url (file:, http: or https:)',
+      'OAUTHBEARER needs sasl.oauthbearer.token.endpoint.url (a file:, http: or https: URL)',
     )
   }
   const option = (key: string) => jaas?.options.get(key) ?? null

@@ -22,7 +22,7 @@ export async function obtainToken(
   if (clientId === null || clientSecret === null) {
     throw failed('clientId and clientSecret are missing in sasl.jaas.config')
   }
-  if (env.net.fetch === undefined) throw failed('this process cannot ask for one over HTTP')
+  if (env.net.fetch === undefined) throw failed('this process cannot request a token over HTTP')
   const form = new URLSearchParams({
     grant_type: 'client_credentials',
     ...(scope ? { scope } : {}),
@@ -40,9 +40,9 @@ export async function obtainToken(
     maxBytes: MAX_TOKEN_BYTES,
     timeoutMs: TIMEOUT_MS,
   })
-  if (status !== 200) throw failed(`${url} answered with status ${status}`)
+  if (status !== 200) throw failed(`${url} responded with status ${status}`)
   const token = accessTokenOf(body.toString())
-  if (token === null) throw failed(`${url} answered without an access_token`)
+  if (token === null) throw failed(`${url} responded without an access_token`)
   return token
 }
 
@@ -56,5 +56,5 @@ function accessTokenOf(text: string): string | null {
 }
 
 function failed(reason: string): ClientError {
-  return new ClientError('security', `no token for OAUTHBEARER: ${reason}`)
+  return new ClientError('security', `could not get an OAUTHBEARER token: ${reason}`)
 }

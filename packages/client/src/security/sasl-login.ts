@@ -99,7 +99,7 @@ async function chooseMechanism(mechanism: string, exchange: Exchange): Promise<v
 }
 
 function refused(message: string): ClientError {
-  return new ClientError('security', `the log-in was refused: ${message}`)
+  return new ClientError('security', `authentication failed: ${message}`)
 }
 
 function checked<T>(step: () => T): T {

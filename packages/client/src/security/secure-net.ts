@@ -77,7 +77,7 @@ export class SecureNet implements Net {
       if (this.#loaded === loaded) this.#loaded = before
       if (before === null) throw error
       const reason = errorMessage(error)
-      log.warn('a renewed certificate cannot be used for new connections, the old one stays', {
+      log.warn('the renewed certificate cannot be used for new connections: keeping the old one', {
         reason,
       })
       return await before.tls

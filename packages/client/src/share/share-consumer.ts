@@ -267,7 +267,9 @@ export class ShareConsumer {
     const isDamaged = errorName(errorCode) === 'CORRUPT_MESSAGE'
     if (isDamaged && !this.#damaged.has(key)) {
       const name = `${this.#topicName(topicId)}-${partitionIndex}`
-      this.#warn(`partition ${name} has damaged records, and its broker hands out none behind them`)
+      this.#warn(
+        `partition ${name} has damaged records, and its broker delivers no records after them`,
+      )
     }
     if (isDamaged) this.#damaged.add(key)
     else this.#damaged.delete(key)
@@ -281,7 +283,7 @@ export class ShareConsumer {
 
   /** No other leader would allow it. */
   #refusal({ topicId }: SharePartition): KafkaError {
-    const message = `the consumer may not read topic '${this.#topicName(topicId)}'`
+    const message = `the consumer is not authorized to read topic '${this.#topicName(topicId)}'`
     return new KafkaError('TOPIC_AUTHORIZATION_FAILED', message)
   }
 
@@ -307,7 +309,7 @@ export class ShareConsumer {
     const { log } = this.#cluster.env
     for (const { firstOffset, lastOffset, reason } of damage) {
       const which = `offsets ${firstOffset} to ${lastOffset} of ${topic}-${partitionIndex}`
-      this.#warn(`${which} are damaged, and rejected: ${reason}`)
+      this.#warn(`${which} are damaged and were rejected: ${reason}`)
     }
     for (const { offset, type } of gaps) {
       // If this fails, the gap is delivered again.
@@ -329,7 +331,7 @@ export class ShareConsumer {
     send: () => Promise<void>,
   ): Promise<void> {
     if (record.isSettled) {
-      throw new KafkaError('INVALID_RECORD_STATE', `offset ${record.offset} is settled already`)
+      throw new KafkaError('INVALID_RECORD_STATE', `offset ${record.offset} is already settled`)
     }
     if (type !== RENEW) record.isSettled = true
     const sentMs = this.#cluster.env.clock.monotonicMs()

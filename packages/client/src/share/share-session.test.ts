@@ -135,7 +135,7 @@ t.test('a consumer that may not read its topic says so', async t => {
     ...answer,
     responses: refusedWith(TOPIC_AUTHORIZATION_FAILED),
   }))
-  await t.rejects(sim.complete(consumer.next()), /may not read topic 't'/)
+  await t.rejects(sim.complete(consumer.next()), /not authorized to read topic 't'/)
 })
 
 t.test('a consumer whose only partition is damaged asks a few times per second', async t => {

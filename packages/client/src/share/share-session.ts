@@ -100,7 +100,7 @@ export class ShareSession {
   /** Resolves when the broker has stored the acknowledgement. */
   acknowledge(record: HeldRecord, type: AcknowledgeType): Promise<void> {
     if (this.#isClosed || !this.isCurrent(record.incarnation)) {
-      const message = 'the session of the record has ended: the record comes again'
+      const message = 'the share session has ended, so the record will be delivered again'
       return Promise.reject(new KafkaError('INVALID_RECORD_STATE', message))
     }
     const done = this.#acknowledgements.add(record, record.offset, type)

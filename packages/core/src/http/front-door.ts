@@ -75,7 +75,7 @@ export class FrontDoor {
       if (basicCredentials(request) !== null && rule.checksPasswords()) return null
     }
     if (this.#options.ownNames().some(own => own.toLowerCase() === name)) return null
-    const message = `this node does not know itself as ${name.slice(0, SHOWN_CHARS)}`
+    const message = `${name.slice(0, SHOWN_CHARS)} is not a known host name of this node`
     // The sites for programs respond with 403 to everything that has an Origin.
     const status = !rule.hasCookies && request.headers.has('origin') ? 403 : 421
     return { status, error: 'UNKNOWN_HOST', message, fix: 'add it to weir.console.hosts' }
@@ -113,7 +113,7 @@ function checkOrigin({ headers }: HttpRequest, { hasCookies }: SiteRule): Refusa
   const site = hasCookies ? (headers.get('sec-fetch-site') ?? 'none') : 'none'
   if (isOwn && (site === 'none' || site === 'same-origin')) return null
   const sender = origin === undefined ? 'another site' : origin.slice(0, SHOWN_CHARS)
-  const message = `pages of ${sender} may not use this API`
+  const message = `cross-origin requests from ${sender} are not allowed`
   return { status: 403, error: 'FOREIGN_ORIGIN', message, fix: null }
 }
 

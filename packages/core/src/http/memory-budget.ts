@@ -4,7 +4,7 @@
 // Invariants: small claims never wait. When the budget is used up, exactly one claim may exceed it, so that some
 // request always finishes and frees memory. The total therefore stays below the budget plus one request.
 
-/** @limit HTTP | Estimated memory of all requests in progress | bytes | Large requests wait for their turn, and small ones are still served. */
+/** @limit HTTP | Estimated memory of all requests in progress | bytes | Large requests are queued, and small ones are still served. */
 export const HTTP_MEMORY_BYTES = 48 * 1024 * 1024
 /** Claims up to this size are bounded by the number of parallel requests instead. */
 const SMALL_CLAIM_BYTES = 320 * 1024

@@ -25,7 +25,7 @@ export function fetchOnce(options: FetchRequest): Promise<FetchResponse> {
           bytes += chunk.length
           chunks.push(chunk)
           if (bytes > maxBytes)
-            request.destroy(new Error(`the answer has more than ${maxBytes} bytes`))
+            request.destroy(new Error(`the response is larger than ${maxBytes} bytes`))
         })
         response.on('error', error => fail(error.message, error))
         response.on('end', () => {
@@ -43,7 +43,7 @@ export function fetchOnce(options: FetchRequest): Promise<FetchResponse> {
       },
     )
     request.on('error', error => {
-      fail(signal.aborted ? `no answer in ${timeoutMs} ms` : error.message, error)
+      fail(signal.aborted ? `no response within ${timeoutMs} ms` : error.message, error)
     })
     request.end(body)
   })

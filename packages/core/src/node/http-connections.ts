@@ -38,10 +38,13 @@ export class HttpConnections {
     const nowMs = performance.now()
     if (nowMs - this.#loggedMs < LOG_INTERVAL_MS) return
     this.#loggedMs = nowMs
-    this.#log.warn('HTTP connections are at their limit: new ones get only health checks', {
-      'weir.http.max.connections': this.limit,
-      client: socket.remoteAddress ?? '',
-    })
+    this.#log.warn(
+      'the HTTP connection limit is reached: new connections are served only health checks',
+      {
+        'weir.http.max.connections': this.limit,
+        client: socket.remoteAddress ?? '',
+      },
+    )
   }
 
   /** Whether an accepted connection is within the limit, which it may have become since it was opened. */

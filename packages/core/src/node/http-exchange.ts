@@ -9,11 +9,11 @@ import { JsonMeter } from '../http/json-meter.ts'
 import { MEMORY_PER_BODY_BYTE, type MemoryClaim } from '../http/memory-budget.ts'
 import { clearTimeout, setImmediate, setTimeout } from './real-timers.ts'
 
-/** @limit HTTP | Silence of a client that sends a body or receives a response | ms | The request gets status 408, or the connection is closed. Streams of records may pause. */
+/** @limit HTTP | Inactivity of a client that sends a body or receives a response | ms | The request gets status 408, or the connection is closed. Streams of records may pause. */
 export const SILENCE_TIMEOUT_MS = 10_000
 /** @limit HTTP | Time that a slow client may hold memory that other requests wait for | ms | The request gets status 408, or the connection is closed. */
 export const MAX_IN_THE_WAY_MS = 3_000
-/** @limit HTTP | Least that a body must grow per second, on average after its first ten seconds | bytes | The request gets status 408. */
+/** @limit HTTP | Minimum average rate per second of a request body, after its first ten seconds | bytes | The request gets status 408. */
 export const MIN_BODY_BYTES_PER_SECOND = 1_024
 const CHECK_MS = 250
 /** A refused client needs this long to finish sending. Closing earlier resets it before it reads the reason. */
@@ -83,7 +83,8 @@ export class HttpExchange {
         sliceBytes = 0
         await nextTurn()
       } else if (request.complete) return
-      else if (request.destroyed) throw new HttpError(400, 'the client left during the request')
+      else if (request.destroyed)
+        throw new HttpError(400, 'the client disconnected during the request')
       else {
         const startMs = performance.now()
         const isInTime = await this.#waitForClient(request, 'readable', mayWaitMs())

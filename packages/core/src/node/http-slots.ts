@@ -3,7 +3,7 @@
 import type { HttpSite } from '../http/http.ts'
 import { clearTimeout, setTimeout } from './real-timers.ts'
 
-/** @limit HTTP | Wait of a request while its site serves its maximum of parallel requests | ms | The request is refused with status 503. */
+/** @limit HTTP | Time that a request is queued while the limit of parallel requests is reached | ms | The request is refused with status 503. */
 export const MAX_SLOT_WAIT_MS = 10_000
 const MAX_WAITING = 2_000
 

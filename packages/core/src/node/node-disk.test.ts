@@ -98,7 +98,7 @@ t.test('errors carry the name of the system and the path', async t => {
 t.test('an exceeded quota is reported as EDQUOT, which Node has no name for', async t => {
   const error = Object.assign(new Error('unknown'), { code: 'UNKNOWN', syscall: 'write' })
   const errno = process.platform === 'darwin' ? -69 : -122
-  t.match(diskError({ ...error, errno }, '/data'), { code: 'EDQUOT', message: /quota is used up/ })
+  t.match(diskError({ ...error, errno }, '/data'), { code: 'EDQUOT', message: /quota is exceeded/ })
   t.ok(isOutOfSpace(diskError({ ...error, errno }, '/data')))
   t.match(diskError({ ...error, errno: -1234 }, '/data'), { code: 'UNKNOWN' })
 })

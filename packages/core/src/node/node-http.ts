@@ -158,7 +158,7 @@ function listen(
   })
 }
 
-const NOT_FOUND = textResponse(404, 'there is nothing here\n')
+const NOT_FOUND = textResponse(404, 'not found\n')
 const URL_TOO_LONG = textResponse(414, `the URL is longer than ${MAX_URL_CHARS} characters\n`)
 
 function busy(limit: string): HttpResponse {

@@ -86,7 +86,7 @@ export class NodeNet implements Net {
         isConnected = true
       })
       const timeout = setTimeout(() => {
-        const what = isConnected ? 'no TLS handshake with' : 'no answer from'
+        const what = isConnected ? 'no TLS handshake with' : 'no response from'
         socket.destroy(new NetError('ETIMEDOUT', `${what} ${host}:${port} in ${timeoutMs} ms`))
       }, timeoutMs)
       const onError = (error: Error) => {

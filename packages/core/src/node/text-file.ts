@@ -31,7 +31,7 @@ function readLimited(path: string): Buffer {
       chunks.push(Buffer.from(buffer.subarray(0, count)))
       total += count
     }
-    throw new Error(`it is larger than ${limit} bytes, the limit for a file that is read whole`)
+    throw new Error(`it is larger than the limit of ${limit} bytes`)
   } finally {
     if (path !== '-') closeSync(descriptor)
   }

@@ -29,26 +29,27 @@ const NO_CERTIFICATE = 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE'
 
 /** What codes of node:tls mean. The messages of OpenSSL name its source files, not the mistake. */
 const REASONS: Readonly<Record<string, string>> = {
-  ECONNRESET: 'the other side ended the connection: does it speak TLS at this port?',
-  ERR_SSL_WRONG_VERSION_NUMBER: 'the other side does not speak TLS',
-  ERR_SSL_PACKET_LENGTH_TOO_LONG: 'the other side does not speak TLS',
-  ERR_SSL_HTTP_REQUEST: 'the other side sent a plain HTTP request',
-  ERR_SSL_NO_SHARED_CIPHER: 'the two sides have no cipher in common',
-  ERR_SSL_UNSUPPORTED_PROTOCOL: 'the two sides have no TLS version in common',
-  ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED: 'the server asks for a client certificate',
-  [NO_CERTIFICATE]: 'the client shows no certificate',
+  ECONNRESET: 'the peer closed the connection: check that this port uses TLS',
+  ERR_SSL_WRONG_VERSION_NUMBER: 'the peer does not use TLS',
+  ERR_SSL_PACKET_LENGTH_TOO_LONG: 'the peer does not use TLS',
+  ERR_SSL_HTTP_REQUEST: 'the peer sent a plaintext HTTP request',
+  ERR_SSL_NO_SHARED_CIPHER: 'the client and the server have no cipher suite in common',
+  ERR_SSL_UNSUPPORTED_PROTOCOL: 'the client and the server have no TLS version in common',
+  ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED: 'the server requires a client certificate',
+  [NO_CERTIFICATE]: 'the client sent no certificate',
   ERR_SSL_SSLV3_ALERT_HANDSHAKE_FAILURE:
-    'the server refused the handshake: it may ask for a client certificate',
+    'the server refused the handshake: it may require a client certificate',
   ERR_SSL_SSLV3_ALERT_CERTIFICATE_EXPIRED: 'the client certificate has expired',
-  ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE: 'the other side refused the certificate',
+  ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE: 'the peer rejected the certificate',
   ERR_SSL_SSLV3_ALERT_BAD_RECORD_MAC:
-    'the server refused the connection, probably its client certificate',
-  ERR_SSL_TLSV1_ALERT_UNKNOWN_CA: 'the other side does not trust the issuer of the certificate',
-  DEPTH_ZERO_SELF_SIGNED_CERT: "the server's certificate is signed by itself and not trusted",
+    'the server refused the connection, probably because of the client certificate',
+  ERR_SSL_TLSV1_ALERT_UNKNOWN_CA: 'the peer does not trust the issuer of the certificate',
+  DEPTH_ZERO_SELF_SIGNED_CERT: "the server's certificate is self-signed and not trusted",
   SELF_SIGNED_CERT_IN_CHAIN: "the issuer of the server's certificate is not trusted",
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: "the issuer of the server's certificate is not trusted",
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: "the issuer of the server's certificate is not trusted",
-  ERR_TLS_CERT_ALTNAME_INVALID: "the server's certificate is not for this host name or address",
+  ERR_TLS_CERT_ALTNAME_INVALID:
+    "the server's certificate is not valid for this host name or address",
   CERT_HAS_EXPIRED: "the server's certificate has expired",
 }
 

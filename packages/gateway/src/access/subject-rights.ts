@@ -54,8 +54,8 @@ export class SubjectRights {
     if (this.#allows(question, { isQuiet: false })) return
     const { resourceType, name } = question
     const what = resourceType === 'CLUSTER' ? 'the cluster' : `topic '${name}'`
-    const why = resourceType === 'CLUSTER' ? '' : `, whose rights count for subject '${subject}'`
-    throw new AccessError(`${user.principal} has no right to ${operation} on ${what}${why}`)
+    const why = resourceType === 'CLUSTER' ? '' : `, whose ACLs apply to subject '${subject}'`
+    throw new AccessError(`${user.principal} is not authorized to ${operation} on ${what}${why}`)
   }
 }
 

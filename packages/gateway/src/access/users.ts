@@ -113,7 +113,10 @@ export class Users {
     const places = credentials === null ? [] : this.#access.loggedIn(credentials, address)
     if (credentials === null || places.length === 0) {
       const place = this.#access.anonymous(address)
-      if (place === null) throw new LoginError('log in with the name and password of a broker user')
+      if (place === null)
+        throw new LoginError(
+          'authentication is required: use Basic authentication with the name and password of a broker user',
+        )
       return userAt(place, ANONYMOUS, address)
     }
     for (const place of places) {

@@ -24,7 +24,7 @@ function checkReferrers(state: RegistryState, subject: string, version: number |
     .filter(each => each.subject !== subject || (version !== null && each.version !== version))
   if (first === undefined) return
   const what = version === null ? `'${subject}'` : `version ${version} of '${subject}'`
-  const text = `${what} is referred to by version ${first.version} of '${first.subject}'`
+  const text = `${what} is referenced by version ${first.version} of '${first.subject}'`
   throw refusal('is referred to', text)
 }
 
@@ -44,13 +44,13 @@ export function deleteVersion(
   const { subject, version, deleted } = schema
   checkMode(state, subject)
   if (isPermanent && !deleted) {
-    const message = `version ${version} of '${subject}' was not deleted before: do that without permanent=true`
+    const message = `version ${version} of '${subject}' must be soft-deleted first: delete it without permanent=true`
     throw refusal('version is not soft-deleted', message)
   }
   if (!isPermanent && deleted) {
     throw refusal(
       'version is soft-deleted',
-      `version ${version} of '${subject}' is deleted already`,
+      `version ${version} of '${subject}' is already deleted`,
     )
   }
   checkReferrers(state, subject, version)
@@ -82,11 +82,11 @@ export function deleteSubject(
   const live = all.filter(version => !version.deleted)
   const latest = live.at(-1)
   if (isPermanent && latest !== undefined) {
-    const message = `subject '${subject}' was not deleted before: do that without permanent=true`
+    const message = `subject '${subject}' must be soft-deleted first: delete it without permanent=true`
     throw refusal('subject is not soft-deleted', message)
   }
   if (!isPermanent && latest === undefined) {
-    throw refusal('subject is soft-deleted', `subject '${subject}' is deleted already`)
+    throw refusal('subject is soft-deleted', `subject '${subject}' is already deleted`)
   }
   checkReferrers(state, subject, null)
   checkAssociations(state, subject)

@@ -61,7 +61,7 @@ export class RecordChecks {
   ): string | null {
     if (strategy === null) return null
     if (schema === null) {
-      return `the ${part} does not begin with the id of a schema: topic '${topic}' takes only records of a schema registry serializer`
+      return `the ${part} does not begin with a schema id: topic '${topic}' accepts only records from a schema registry serializer`
     }
     const name = typeof schema === 'number' ? `schema ${schema}` : `the schema with GUID ${schema}`
     const found =

@@ -43,7 +43,7 @@ function findReferenced(state: RegistryState, context: string, reference: Refere
   const which = version > 0 ? `version ${version}` : 'a version'
   throw refusal(
     'invalid schema',
-    `'${name}' refers to ${which} of '${reference.subject}', which is not there`,
+    `'${name}' refers to ${which} of '${reference.subject}', which does not exist`,
   )
 }
 
@@ -67,7 +67,10 @@ export function referencedTexts(
     if (seen.has(key)) return
     seen.add(key)
     if (seen.size > MAX_REFERENCES) {
-      throw refusal('invalid schema', `the schema needs more than ${MAX_REFERENCES} others`)
+      throw refusal(
+        'invalid schema',
+        `the schema references more than ${MAX_REFERENCES} other schemas`,
+      )
     }
     const found = findReferenced(state, from, reference)
     for (const inner of found.references) add(inner, contextOf(found.subject))

@@ -52,12 +52,15 @@ export function prepare(state: RegistryState, subject: string, body: SchemaBody)
   if (type === undefined) {
     throw refusal(
       'invalid schema',
-      `'${schemaType}' is not a type of schemas, only ${SCHEMA_TYPES.join(', ')}`,
+      `'${schemaType}' is not a schema type: use one of ${SCHEMA_TYPES.join(', ')}`,
     )
   }
   if (schema.trim() === '') throw refusal('invalid schema', 'the schema is empty')
   if (schema.length > MAX_SCHEMA_CHARS) {
-    throw refusal('schema too large', `a schema has ${MAX_SCHEMA_CHARS} characters at most`)
+    throw refusal(
+      'schema too large',
+      `the schema is longer than the limit of ${MAX_SCHEMA_CHARS} characters`,
+    )
   }
   checkBeside({ ...body, schema: undefined })
   const { references, texts } = resolveReferences(state, subject, body.references)
@@ -185,7 +188,7 @@ function importedBefore(
   const there = state.version(subject, version)
   if (there === undefined) return null
   if (there.id === id) return there.deleted ? null : there
-  const message = `version ${version} of '${subject}' is there already, with id ${there.id}: delete it for good first`
+  const message = `version ${version} of '${subject}' already exists with id ${there.id}: delete it permanently first`
   throw refusal('not permitted', message)
 }
 
@@ -219,13 +222,13 @@ function idOf(
     if (id !== undefined && id > 0 && id !== known) {
       throw refusal(
         'not permitted',
-        `an id can be given only in mode IMPORT, '${subject}' is not in it`,
+        `an id can be given only in IMPORT mode, and '${subject}' is not in that mode`,
       )
     }
     return known ?? state.nextId(context)
   }
   if (id === undefined || id <= 0)
-    throw refusal('not permitted', 'in mode IMPORT each schema needs its id')
+    throw refusal('not permitted', 'in IMPORT mode, each schema needs an id')
   const others = state.schemasOf(context, id)
   if (others.some(other => other.guid !== guid || other.schemaType !== type)) {
     throw refusal('not permitted', `id ${id} belongs to another schema`)

@@ -6,7 +6,7 @@ import type { RegistryState } from './registry-state.ts'
 import type { RegistryRecord } from './registry-types.ts'
 import { memoryOf } from './stored-schema.ts'
 
-/** @limit Schema registry | Memory of all versions and settings together: their texts, and about 2 KB for each | bytes | New versions and settings are refused with status 422 until others are deleted permanently. */
+/** @limit Schema registry | Memory of all versions and settings together: their schema strings, and about 2 KB for each | bytes | New versions and settings are refused with status 422 until others are deleted permanently. */
 export const MAX_REGISTRY_BYTES = 256 * 1024 * 1024
 /** @limit Schema registry | Metadata, rules and references of one version, or the settings of one subject, as JSON | bytes | The request is refused with status 422. */
 export const MAX_BESIDE_BYTES = 1024 * 1024
@@ -34,7 +34,7 @@ export function checkRoom(
     addedBytes += memoryOf(key, parsed)
   }
   if (changeBytes > MAX_CHANGE_BYTES) {
-    const message = `the change takes ${changeBytes} bytes in the topic of schemas, and the limit is ${MAX_CHANGE_BYTES}`
+    const message = `the change needs ${changeBytes} bytes in the schemas topic, and the limit is ${MAX_CHANGE_BYTES}`
     throw refusal('schema too large', message)
   }
   if (addedBytes > 0 && state.bytes + addedBytes > maxBytes) {

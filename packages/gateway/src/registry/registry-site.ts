@@ -130,7 +130,7 @@ export class RegistrySite implements HttpSite {
     const path = isInContext ? rest : decoded
     const method = request.method === 'HEAD' ? 'GET' : request.method
     const match = findRoute(ROUTES, method, path)
-    if (match.kind === 'unknown') throw refusal('not found', `there is no ${request.path}`)
+    if (match.kind === 'unknown') throw refusal('not found', `${request.path} does not exist`)
     if (match.kind === 'wrongMethod') {
       throw refusal('wrong method', `${request.path} accepts only ${match.allowed.join(', ')}`)
     }

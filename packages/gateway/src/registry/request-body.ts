@@ -95,7 +95,7 @@ function listIn(body: Body, name: string): readonly unknown[] | null {
 function textsIn(body: Body, name: string): readonly string[] | null {
   const texts = listIn(body, name)
   if (texts === null || texts.every(each => typeof each === 'string')) return texts
-  throw refusal('bad request', `'${name}' is not a list of texts`)
+  throw refusal('bad request', `'${name}' is not a list of strings`)
 }
 
 /** Members that are null are left out. Throws RegistryError. */

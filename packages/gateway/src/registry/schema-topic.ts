@@ -161,7 +161,7 @@ export class SchemaTopic {
         if (isTooLarge) await this.#allowLargeChanges()
         const isOpen = isTooLarge || isFenced(error) || this.#lastWritten !== NONE_WRITTEN
         if (!isOpen || clock.monotonicMs() > deadlineMs) throw storeError(error)
-        log.debug('another node writes schemas, or does not answer: trying again', {
+        log.debug('another node is writing schemas or does not respond: trying again', {
           waitMs,
           error,
         })
@@ -234,7 +234,7 @@ export class SchemaTopic {
     await alterConfigs(this.#cluster, topic, [{ name, value: COMPACT }])
     const fields = { topic: SCHEMAS_TOPIC, before }
     this.#env.log.warn(
-      'schemas would have been deleted for their age: their topic is compacted now',
+      'changed the schemas topic to compaction, because retention would have deleted schemas',
       fields,
     )
   }
@@ -267,7 +267,7 @@ export class SchemaTopic {
     const query = { ...PARTITION, timestamp: OFFSET_LATEST }
     const [latest] = await listOffsets(this.#cluster, [query], { isolationLevel: 'read_committed' })
     if (latest?.value === null || latest === undefined)
-      throw latest?.error ?? new Error('no response about the end of the topic')
+      throw latest?.error ?? new Error('the end offset of the topic is unavailable')
     const deadlineMs = startMs + READ_LIMIT_MS
     while (this.#appliedOffset < latest.value.offset) {
       const records = await this.#fetcher.poll(POLL_MS)

@@ -27,7 +27,7 @@ function changeIn(body: Body): ConfigChange {
     if (level === undefined) {
       throw refusal(
         'invalid level',
-        `'${given}' is not a compatibility level, only ${LEVELS.join(', ')}`,
+        `'${given}' is not a compatibility level: use one of ${LEVELS.join(', ')}`,
       )
     }
     config['compatibilityLevel'] = level
@@ -45,7 +45,7 @@ function changeIn(body: Body): ConfigChange {
   const policy = member(body, 'compatibilityPolicy', 'string')?.toUpperCase()
   set('compatibilityPolicy', policy)
   if (policy === undefined || POLICIES.some(each => each === policy)) return config
-  const message = `'${policy}' is not a compatibility policy, only ${POLICIES.join(' and ')}`
+  const message = `'${policy}' is not a compatibility policy: use one of ${POLICIES.join(' and ')}`
   throw refusal('invalid level', message)
 }
 
@@ -61,7 +61,10 @@ const getConfig: Endpoint = async ({ topic }, call) => {
   if (place === GLOBAL || call.flag('defaultToGlobal')) return configFor(state, place)
   const config = state.configs.get(place)
   if (config !== undefined) return config
-  throw refusal('subject without compatibility', `'${place}' has no compatibility of its own`)
+  throw refusal(
+    'subject without compatibility',
+    `'${place}' has no subject-level compatibility setting`,
+  )
 }
 
 const putConfig: Endpoint = async ({ topic }, call) => {
@@ -92,7 +95,7 @@ const getMode: Endpoint = async ({ topic }, call) => {
   if (place === GLOBAL || call.flag('defaultToGlobal')) return { mode: modeFor(state, place) }
   const mode = state.modes.get(place)
   if (mode !== undefined) return { mode }
-  throw refusal('subject without mode', `'${place}' has no mode of its own`)
+  throw refusal('subject without mode', `'${place}' has no subject-level mode`)
 }
 
 function hasSchemas(state: RegistryState, place: string): boolean {
@@ -105,13 +108,13 @@ const putMode: Endpoint = async ({ topic }, call) => {
   const given = member(call.body, 'mode', 'string') ?? ''
   const mode = MODES.find(each => each === given.toUpperCase())
   if (mode === undefined)
-    throw refusal('invalid mode', `'${given}' is not a mode, only ${MODES.join(', ')}`)
+    throw refusal('invalid mode', `'${given}' is not a mode: use one of ${MODES.join(', ')}`)
   const place = call.subject
   return await topic.change(state => {
     if (mode === 'IMPORT' && !call.flag('force') && hasSchemas(state, place)) {
       throw refusal(
         'not permitted',
-        'mode IMPORT is for what has no schemas yet, or with force=true',
+        'IMPORT mode requires that no schemas exist yet, or force=true',
       )
     }
     const value = JSON.stringify({ ...(place === GLOBAL ? {} : { subject: place }), mode })

@@ -20,10 +20,7 @@ function versionOf(state: RegistryState, call: ApiCall, withDeleted: boolean): S
   const text = call.path('version')
   const number = Number(text)
   if (!LATEST.has(text) && !(/^\d+$/.test(text) && number > 0 && number <= MAX_VERSION)) {
-    throw refusal(
-      'invalid version',
-      `'${text}' is not a version: use a number from 1 on, or latest`,
-    )
+    throw refusal('invalid version', `'${text}' is not a version: use a positive number or latest`)
   }
   const versions = state.versions(subject, withDeleted)
   if (versions.length === 0 && state.versions(subject, true).length === 0) {

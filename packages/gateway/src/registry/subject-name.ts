@@ -35,7 +35,7 @@ export function isContextAlone(subject: string): boolean {
 export function checkSubject(subject: string): void {
   const name = QUALIFIED.exec(subject)?.[2] ?? subject
   if (name === '' || RESERVED.has(name) || CONTROL.test(subject)) {
-    throw refusal('invalid subject', `'${name}' cannot be a subject`)
+    throw refusal('invalid subject', `'${name}' is not a valid subject name`)
   }
 }
 

@@ -89,7 +89,8 @@ export class TopicWriter {
     onWritten: (endOffset: number) => void,
   ): Promise<number> {
     const writer = this.#writer
-    if (writer === null) throw new KafkaError('INVALID_TXN_STATE', 'the writer has not begun')
+    if (writer === null)
+      throw new KafkaError('INVALID_TXN_STATE', 'the schema writer has not started')
     const { producerId, producerEpoch } = writer
     const transaction = { transactionalId: this.#transactionalId, producerId, producerEpoch }
     await this.#cluster.retry(async () => {

@@ -64,9 +64,9 @@ class DocsPage {
 <title>Weir REST API</title><style>${STYLE}</style></head><body>
 <h1>Weir REST API</h1>
 <p>Records, topics and consumer groups over HTTP, compatible with Confluent's REST proxy. Tools can read
-<a href="/openapi.json">/openapi.json</a>. On brokers with a log-in add <code>-u NAME:PASSWORD</code>: a request has the rights of that user.</p>
+<a href="/openapi.json">/openapi.json</a>. If the brokers require authentication, add <code>-u NAME:PASSWORD</code>. A request has the permissions of that user.</p>
 <h2>Version 3</h2>
-<p><code>CLUSTER</code> stands for the <code>cluster_id</code> that the first one answers.</p>
+<p><code>CLUSTER</code> stands for the <code>cluster_id</code> that the first request returns.</p>
 ${sections(rows.filter(isThird))}
 <h2>Version 2, and consuming</h2>
 ${sections(rows.filter(row => !isThird(row)))}

@@ -8,8 +8,8 @@ const JSON_TYPE = 'application/json'
 /** The parts of paths that are numbers. */
 const NUMBERS: ReadonlySet<string> = new Set(['partition_id', 'broker_id'])
 
-const DESCRIPTION = `Records, topics and consumer groups over HTTP, compatible with Confluent's REST proxy.
-Paths below /v3 are its third generation, the others its second. Log in with the name and password of a broker user; requests have the rights of that user.`
+const DESCRIPTION =
+  "Records, topics and consumer groups over HTTP, compatible with Confluent's REST Proxy.\nPaths under /v3 belong to API v3, and all others to API v2. Authenticate with the name and password of a broker user; requests have that user's permissions."
 
 export function openApiDocument(table: EndpointTable, version: string) {
   const paths: Record<string, Record<string, unknown>> = {}
@@ -46,7 +46,7 @@ function operationOf(method: string, path: string, row: EndpointRow) {
     schema: NUMBERS.has(name) ? { type: 'integer', minimum: 0 } : { type: 'string', minLength: 1 },
   }))
   const inQuery = Object.entries(query).map(([name, schema]) => ({ name, in: 'query', schema }))
-  const error = { description: 'Why not', content: { [JSON_TYPE]: { schema: ERROR } } }
+  const error = { description: 'The error', content: { [JSON_TYPE]: { schema: ERROR } } }
   return {
     operationId: operationId(method, path),
     summary,

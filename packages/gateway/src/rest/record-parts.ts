@@ -68,7 +68,7 @@ export function encodePart(
     }
     case 'STRING':
       if (data !== null && typeof data !== 'string') {
-        throw badRequest(`the data of '${place.part}' is not a text`)
+        throw badRequest(`the data of '${place.part}' is not a string`)
       }
       return { type, bytes: data === null ? null : Buffer.from(data) }
     case 'JSON':
@@ -98,7 +98,9 @@ async function encodeBySchema(
   const wanted = word === undefined ? undefined : SCHEMA_WORDS.get(word)
   if (word !== undefined && wanted === undefined) {
     const known = ['BINARY', 'JSON', 'STRING', ...SCHEMA_WORDS.keys()].join(', ')
-    throw badRequest(`the type of '${place.part}' is '${word.slice(0, 40)}', known are ${known}`)
+    throw badRequest(
+      `'${place.part}' has the unknown type '${word.slice(0, 40)}': use one of ${known}`,
+    )
   }
   const schema = await schemaOf(schemas, place, value, wanted)
   if (wanted !== undefined && schema.type !== wanted) {
@@ -143,11 +145,11 @@ function subjectOf(
   const strategy = textIn(value, 'subject_name_strategy')?.toUpperCase() ?? 'TOPIC_NAME'
   if (strategy === 'TOPIC_NAME') return prefix + part
   if (strategy !== 'RECORD_NAME' && strategy !== 'TOPIC_RECORD_NAME') {
-    throw badRequest("'subject_name_strategy' is TOPIC_NAME, RECORD_NAME or TOPIC_RECORD_NAME")
+    throw badRequest("'subject_name_strategy' must be TOPIC_NAME, RECORD_NAME or TOPIC_RECORD_NAME")
   }
   const [name] = text === undefined ? [] : parseSchema(type, text).recordNames()
   if (name === undefined) {
-    throw badRequest(`${strategy} needs a 'schema' with a name: write it, or name the 'subject'`)
+    throw badRequest(`${strategy} needs a 'schema' with a name: provide one, or set 'subject'`)
   }
   return strategy === 'RECORD_NAME' ? name : prefix + name
 }

@@ -99,7 +99,7 @@ export class RecordSchemas {
       const { type, text, references } = sourceOf(state, schema)
       const chars = references.reduce((sum, each) => sum + each.text.length, text.length)
       if (chars > MAX_SCHEMA_CHARS) {
-        const message = `schema ${schema.id} has ${chars} characters with all that it refers to, the REST API uses up to ${MAX_SCHEMA_CHARS}`
+        const message = `schema ${schema.id} has ${chars} characters including its references, and the limit of the REST API is ${MAX_SCHEMA_CHARS}`
         throw new RestError(...INVALID_SCHEMA, message)
       }
       codec = parseSchema(type, text, references).codec()

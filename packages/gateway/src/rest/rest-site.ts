@@ -95,7 +95,7 @@ export class RestSite implements HttpSite {
     }
     if (path === '/docs') return docsResponse(ENDPOINTS, baseUrl, 'CLUSTER')
     const match = findRoute(ROUTES, method, pathSegments(path).map(decode))
-    if (match.kind === 'unknown') throw notFound(`there is no ${path}`)
+    if (match.kind === 'unknown') throw notFound(`${path} does not exist`)
     if (match.kind === 'wrongMethod') {
       const response = failure(
         new RestError(405, 405, `${path} accepts only ${match.allowed.join(', ')}`),
@@ -191,7 +191,7 @@ function decode(segment: string): string {
 function numberOf(text: string): number {
   const number = Number(text)
   if (/^\d{1,10}$/.test(text) && number <= MAX_INT) return number
-  throw notFound(`'${text}' is not a number that could be there`)
+  throw notFound(`'${text}' is not a valid number for this part of the path`)
 }
 
 /** The host for links in responses. Anything but an address is not repeated to the client. */

@@ -31,10 +31,7 @@ export function checkNotStranded(recovered: Recovered, directory: string): void 
   const changes = count === 1 ? 'change' : `${count} changes`
   const dataDirectory = directory.slice(0, directory.lastIndexOf('/')) || '/'
   throw new OperatorError(
-    `the disk lost the last ${changes} of the metadata (from entry ${fromIndex} on in ${directory}): topics, ` +
-      'settings or members that were made, changed or deleted then. This node is the only controller, ' +
-      'nobody else has them. To go on without them: ' +
-      `weir doctor --data-dir ${dataDirectory} --accept-loss`,
+    `the disk lost the last ${changes} of the metadata (from entry ${fromIndex} in ${directory}), which may have created, changed or deleted topics, settings or members. This node is the only controller, so no replica has them. To continue without them, run: weir doctor --data-dir ${dataDirectory} --accept-loss`,
   )
 }
 
@@ -52,8 +49,7 @@ export async function acceptLostEntries(env: Env, directory: string): Promise<Lo
     const voters = votersOf(recovered)
     if (voters.length > 1) {
       throw new OperatorError(
-        `${directory} lacks entries ${lost.fromIndex} to ${lost.toIndex}, which other controllers have ` +
-          `(the voters are ${voters.join(', ')}): start this node, and they bring them back`,
+        `${directory} lacks entries ${lost.fromIndex} to ${lost.toIndex}, which other controllers have (the voters are ${voters.join(', ')}): start this node to replicate them again`,
       )
     }
     await storage.acceptEnd(recovered.hardState, endOf(recovered))

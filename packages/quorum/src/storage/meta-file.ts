@@ -69,7 +69,7 @@ function parseMeta(path: string, bytes: Buffer): DirectoryMeta {
     const isKafka = /^node\.id=|^broker\.id=/m.test(text) && !text.includes('software=')
     throw new OperatorError(
       isKafka
-        ? `${path} was written by Apache Kafka, whose data weir does not take over: start with an empty data directory, and copy the topics with MirrorMaker`
+        ? `${path} was written by Apache Kafka, whose data Weir cannot open: start with an empty data directory, and copy the topics with MirrorMaker`
         : `${path} is damaged: ${mend}`,
     )
   }

@@ -187,9 +187,12 @@ export class QuorumStorage {
         if (!isOutOfSpace(error) || this.#isGivingUp) throw error
         if (await this.#reserve.release()) continue
         if (!this.#isWaiting) {
-          this.#env.log.warn('no disk space for the metadata of the leader: waiting for some', {
-            error: errorMessage(error),
-          })
+          this.#env.log.warn(
+            'no disk space for the metadata from the leader: waiting for free space',
+            {
+              error: errorMessage(error),
+            },
+          )
         }
         this.#isWaiting = true
       }

@@ -60,15 +60,13 @@ export class Endpoint {
     // Another process uses this node's id now: messages of this one say nothing about the other
     // one's log.
     if (!this.#host.processes.isCurrent(peer))
-      throw new RaftCodecError(
-        `another process has come in the place of this one of node ${peer.nodeId}`,
-      )
+      throw new RaftCodecError(`another process has replaced this process of node ${peer.nodeId}`)
     this.#host.processes.heard(peer)
     const peerId = peer.nodeId
     for (const message of request.messages) {
       if (message.from !== peerId || message.to !== this.#ownId)
         throw new RaftCodecError(
-          `node ${peerId} sends a message of ${message.from} to ${message.to}`,
+          `node ${peerId} sent a message from node ${message.from} to node ${message.to}`,
         )
       this.#host.received(message)
     }

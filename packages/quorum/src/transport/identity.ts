@@ -131,9 +131,7 @@ export function refusalOf(
 ): Refusal | null {
   const clusterId = own.clusterId()
   if (clusterId !== '' && peer.clusterId !== '' && clusterId !== peer.clusterId) {
-    const reason =
-      `node ${peer.nodeId} belongs to cluster ${peer.clusterId}, node ${own.nodeId} to ${clusterId}: ` +
-      'check --voters and --data-dir of the one that is wrong here'
+    const reason = `node ${peer.nodeId} belongs to cluster ${peer.clusterId}, but node ${own.nodeId} belongs to cluster ${clusterId}: check --voters and --data-dir on both`
     return { kind: 'other-cluster', reason }
   }
   if (peer.nodeId === own.nodeId) return misfit(sharedId(own.nodeId))
@@ -144,10 +142,7 @@ export function refusalOf(
   const expected =
     member?.directoryId || (member === undefined ? null : directories.get(peer.nodeId))
   if (expected === null || expected === '' || expected === peer.directoryId) return null
-  const reason =
-    `node ${peer.nodeId} is known with the directory ${expected} and comes with ` +
-    `${peer.directoryId}: its disk was replaced (remove it from the quorum and add it again), or ` +
-    'another node has this id'
+  const reason = `node ${peer.nodeId} is registered with directory id ${expected}, but connected with ${peer.directoryId}: either its disk was replaced (remove it from the quorum and add it again), or another node uses this id`
   return { kind: 'rival', reason }
 }
 
@@ -164,10 +159,7 @@ function votersRefusal(
   if (voters.length === 0 || peer.voters.length === 0) return null
   const [ours, theirs] = [sorted(voters), sorted(peer.voters)]
   if (ours === theirs) return null
-  return (
-    `node ${peer.nodeId} has the voters ${theirs}, node ${own.nodeId} the voters ${ours}: give all ` +
-    'controllers the same --voters, and add further ones when the cluster is running'
-  )
+  return `node ${peer.nodeId} has the voters ${theirs}, but node ${own.nodeId} has the voters ${ours}: give all controllers the same --voters, and add more voters once the cluster is running`
 }
 
 function sorted(ids: readonly number[]): string {
@@ -182,17 +174,17 @@ export function refusalOfHello(
 ): Refusal | null {
   if (hello.version !== TRANSPORT_VERSION)
     return misfit(
-      `node ${hello.nodeId} speaks version ${hello.version} of the quorum's protocol, node ${own.nodeId} version ${TRANSPORT_VERSION}`,
+      `node ${hello.nodeId} uses version ${hello.version} of the quorum protocol, but node ${own.nodeId} uses version ${TRANSPORT_VERSION}`,
     )
   if (hello.toNodeId !== own.nodeId)
     return misfit(
-      `node ${hello.nodeId} looks for node ${hello.toNodeId} and reached node ${own.nodeId}: its list of voters has a wrong address`,
+      `node ${hello.nodeId} expected node ${hello.toNodeId} but reached node ${own.nodeId}: its list of voters has a wrong address`,
     )
   return refusalOf(own, hello, known)
 }
 
 function sharedId(nodeId: number): string {
-  return `there are two nodes with the id ${nodeId}: each needs its own`
+  return `two nodes have the id ${nodeId}: give each node a unique id`
 }
 
 /**

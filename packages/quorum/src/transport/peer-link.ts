@@ -185,7 +185,7 @@ export class PeerLink {
       if (this.#state.kind !== 'ready' || this.#state.socket !== socket) return
       const oldestMs = this.#unansweredMs[0] ?? Number.POSITIVE_INFINITY
       if (this.#env.clock.monotonicMs() - oldestMs > ANSWER_TIMEOUT_MS) {
-        this.#closed(socket, new Error(`no answer in ${ANSWER_TIMEOUT_MS} ms`))
+        this.#closed(socket, new Error(`no response within ${ANSWER_TIMEOUT_MS} ms`))
         socket.destroy()
       } else this.#state = { kind: 'ready', socket, timer: this.#watch(socket) }
     })
@@ -234,7 +234,7 @@ export class PeerLink {
       return
     }
     const timer = this.#env.clock.after(HELLO_TIMEOUT_MS, () => {
-      this.#closed(socket, new Error(`no answer in ${HELLO_TIMEOUT_MS} ms`))
+      this.#closed(socket, new Error(`no response within ${HELLO_TIMEOUT_MS} ms`))
       socket.destroy()
     })
     this.#state = { kind: 'greeting', socket, timer }
@@ -273,7 +273,7 @@ export class PeerLink {
       if (response.leader !== null) this.#events.leaderNamed(response.leader)
       if (this.#isPolling) this.#request(socket, { hello: null, messages: [], isPoll: true })
     } catch (error) {
-      this.#trouble(`an answer that does not parse: ${errorMessage(error)}`)
+      this.#trouble(`the response cannot be parsed: ${errorMessage(error)}`)
       socket.destroy()
     }
   }

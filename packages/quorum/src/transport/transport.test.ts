@@ -45,7 +45,7 @@ t.test('a node that speaks a newer version is refused, and told both versions', 
     address: '',
     voters: [],
   }
-  const expected = "node 4 speaks version 2 of the quorum's protocol, node 1 version 1"
+  const expected = 'node 4 uses version 2 of the quorum protocol, but node 1 uses version 1'
   t.match(transport.greet(hello), { refusal: expected, refusalKind: 'misfit' })
   t.ok(refusals(cluster).includes(`n1: ${expected}`))
   t.equal(transport.greet({ ...hello, version: 1 }).refusal, '')
@@ -87,7 +87,7 @@ t.test('of two nodes with the same id the second is refused', async t => {
   const id = cluster.leaderId() === 1 ? 2 : 1
   await cluster.startNode(8, { nodeId: id, directoryId: 'the-other' })
   await cluster.sim.run({ forMs: 3000 })
-  t.match(refusals(cluster).join('\n'), /its disk was replaced|two nodes with the id/)
+  t.match(refusals(cluster).join('\n'), /its disk was replaced|two nodes have the id/)
   await cluster.stop()
 })
 

@@ -206,7 +206,7 @@ export class Transport implements EndpointHost {
   #refusalOf(nodeId: number, reply: HelloReply): Refusal | null {
     if (reply.nodeId !== nodeId)
       return misfit(
-        `node ${reply.nodeId} answers at the address of node ${nodeId}: the list of voters is wrong`,
+        `node ${reply.nodeId} responded at the address of node ${nodeId}: the list of voters is wrong`,
       )
     const refusal = refusalOf(this.#own, reply, this.#known())
     if (refusal !== null) return refusal

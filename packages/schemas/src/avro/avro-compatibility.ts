@@ -102,7 +102,11 @@ class AvroResolution {
     const lists = names.map(name => branchesCalled(reader, name))
     const reads = (index: number) => canRead(this.#comparison, branchAt(index), writer)
     if (lists.some(indexes => indexes.some(reads))) return
-    this.#reasons.add(path, 'type', `nothing in the ${describe(reader)} reads ${describe(writer)}`)
+    this.#reasons.add(
+      path,
+      'type',
+      `no branch of the ${describe(reader)} can read ${describe(writer)}`,
+    )
     if (!this.#explains || writer.kind === 'primitive') return
     const meant = lists.flat().find(index => branchAt(index).kind === writer.kind)
     if (meant !== undefined) this.check(branchAt(meant), writer, `${path}/${meant}`)
@@ -143,7 +147,7 @@ class AvroResolution {
       this.#checkFields(reader, writer, path)
     } else if (reader.kind === 'fixed' && writer.kind === 'fixed') {
       if (reader.size === writer.size) return
-      const message = `fixed '${reader.name}' has ${reader.size} bytes, the data ${writer.size}`
+      const message = `fixed '${reader.name}' has ${reader.size} bytes, but the data has ${writer.size}`
       this.#reasons.add(`${path}/size`, 'size', message)
     } else if (reader.kind === 'enum' && writer.kind === 'enum' && reader.default === undefined) {
       this.#comparison.budget.spend(reader.symbols.length + writer.symbols.length)

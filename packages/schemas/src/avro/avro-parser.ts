@@ -56,7 +56,8 @@ export class AvroParser {
   parse(value: JsonValue, namespace = ''): AvroType {
     if (typeof value === 'string') return this.#named(value, namespace)
     if (isArray(value)) return this.#union(value, namespace)
-    if (!isObject(value)) throw new SchemaError('an Avro schema is a name, an object or a list')
+    if (!isObject(value))
+      throw new SchemaError('an Avro schema must be a name, an object or a list')
     const type = value.get('type')
     if (typeof type !== 'string') {
       throw new SchemaError(type === undefined ? "a schema has no 'type'" : "'type' is not a name")
@@ -98,7 +99,8 @@ export class AvroParser {
     const types = branches.map(branch => this.parse(branch, namespace))
     const seen = new Set<string>()
     for (const type of types) {
-      if (type.kind === 'union') throw new SchemaError('a union stands directly in a union')
+      if (type.kind === 'union')
+        throw new SchemaError('a union cannot directly contain another union')
       const name =
         type.kind === 'primitive' ? type.name : 'name' in type ? fullName(type) : type.kind
       if (seen.has(name)) throw new SchemaError(`a union has '${name}' twice`)
@@ -127,7 +129,9 @@ export class AvroParser {
   #field(value: JsonObject, record: AvroRecord): AvroField {
     const name = value.get('name')
     if (typeof name !== 'string' || !NAME.test(name)) {
-      throw new SchemaError(`a field of ${record.name} is called ${JSON.stringify(name ?? null)}`)
+      throw new SchemaError(
+        `a field of ${record.name} has the invalid name ${JSON.stringify(name ?? null)}`,
+      )
     }
     const declared = value.get('type')
     if (declared === undefined) throw new SchemaError(`${record.name}.${name} has no type`)
@@ -155,13 +159,14 @@ export class AvroParser {
     const type = named(value, namespace)
     if (!isArray(value.get('symbols'))) throw new SchemaError(`enum ${type.name} has no symbols`)
     for (const symbol of symbols) {
-      if (!NAME.test(symbol)) throw new SchemaError(`enum ${type.name} has a symbol '${symbol}'`)
+      if (!NAME.test(symbol))
+        throw new SchemaError(`enum ${type.name} has the invalid symbol '${symbol}'`)
     }
     if (new Set(symbols).size < symbols.length) {
       throw new SchemaError(`enum ${type.name} has a symbol twice`)
     }
     if (preset !== undefined && !(typeof preset === 'string' && symbols.includes(preset))) {
-      throw new SchemaError(`the default of enum ${type.name} is none of its symbols`)
+      throw new SchemaError(`the default of enum ${type.name} is not one of its symbols`)
     }
     const props = new Map(type.props)
     props.delete('default')

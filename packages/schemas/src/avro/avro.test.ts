@@ -64,7 +64,7 @@ t.test('what Java refuses is refused, with a reason', async t => {
     [record([field('int', { default: 'x' })]), /default of r\.f is not of type int/],
     [record([field('int', { default: 2 ** 31 })]), /default of r\.f/],
     [record([field(['int', 'int'])]), /'int' twice/],
-    [record([field([['int']])]), /directly in a union/],
+    [record([field([['int']])]), /directly contain another union/],
     [{ type: 'enum', name: 'e', symbols: ['a b'] }, /symbol 'a b'/],
     [{ type: 'enum', name: 'e', symbols: ['A'], default: 'B' }, /none of its symbols/],
     [{ type: 'fixed', name: 'h', size: -1 }, /no valid size/],

@@ -35,7 +35,7 @@ export function writeAvro(type: AvroType, value: JsonValue): Buffer {
 export function readAvro(type: AvroType, bytes: Buffer, maxValues?: number): JsonValue {
   const reader = new ByteReader(bytes)
   const value = new AvroReader(reader, valueLimitOf(bytes, maxValues)).read(type, 0)
-  if (!reader.isAtEnd) throw new DataError('', `${reader.left} bytes behind the data`)
+  if (!reader.isAtEnd) throw new DataError('', `${reader.left} extra bytes after the data`)
   return value
 }
 
@@ -52,7 +52,7 @@ function write(writer: ByteWriter, type: AvroType, value: JsonValue, path: strin
     }
     case 'fixed': {
       const bytes = latin1(value)
-      if (bytes?.length !== type.size) throw misfit(path, value, `a text of ${type.size} bytes`)
+      if (bytes?.length !== type.size) throw misfit(path, value, `a string of ${type.size} bytes`)
       writer.bytes(bytes)
       break
     }

@@ -89,16 +89,16 @@ class Validation {
     }
     const any = schema.get('anyOf')
     if (isArray(any) && !any.some(fits)) {
-      return { path, message: `${shown(value)} fits none of the schemas of anyOf` }
+      return { path, message: `${shown(value)} matches none of the schemas of anyOf` }
     }
     const one = schema.get('oneOf')
     const count = isArray(one) ? one.filter(fits).length : 1
     if (count !== 1) {
-      return { path, message: `${shown(value)} fits ${count} schemas of oneOf instead of one` }
+      return { path, message: `${shown(value)} matches ${count} schemas of oneOf instead of one` }
     }
     const not = schema.get('not')
     if (not !== undefined && fits(not)) {
-      return { path, message: `${shown(value)} fits the schema of 'not'` }
+      return { path, message: `${shown(value)} matches the schema of 'not'` }
     }
     const condition = schema.get('if')
     if (condition === undefined) return null
@@ -121,7 +121,7 @@ class Validation {
     }
     if (schema.get('uniqueItems') === true) {
       const texts = new Set(items.map(item => printJson(item, { isSorted: true })))
-      if (texts.size < items.length) return { path, message: 'an item is there twice' }
+      if (texts.size < items.length) return { path, message: 'an item occurs twice' }
     }
     const contained = schema.get('contains')
     if (contained === undefined) return null
@@ -129,7 +129,7 @@ class Validation {
     if (found >= (numberOf(schema, 'minContains') ?? 1)) {
       if (found <= (numberOf(schema, 'maxContains') ?? found)) return null
     }
-    return { path, message: `${found} items fit 'contains'` }
+    return { path, message: `${found} items match 'contains'` }
   }
 
   #object(schema: JsonObject, members: JsonObject, place: Place): Problem | null {

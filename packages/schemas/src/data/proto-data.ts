@@ -188,14 +188,14 @@ export class ProtoData {
   #readOne(reader: ByteReader, type: FieldType, wireType: number, depth: number): JsonValue {
     checkValueCount(++this.#values, this.#maxValues)
     if (type.kind === 'message') {
-      if (wireType !== LENGTH) throw new DataError('', 'the data does not fit the schema')
+      if (wireType !== LENGTH) throw new DataError('', 'the data does not match the schema')
       return this.#readMessage(
         this.#tables.table(type.name),
         reader.bytes(reader.varint()),
         depth + 1,
       )
     }
-    if (wireType !== wireTypeOf(type)) throw new DataError('', 'the data does not fit the schema')
+    if (wireType !== wireTypeOf(type)) throw new DataError('', 'the data does not match the schema')
     if (type.kind === 'scalar') return SCALAR_CODECS.get(type.name)?.read(reader) ?? null
     const number = Number(BigInt.asIntN(32, reader.varint64()))
     const known = type.type.values.find(value => value.number === number)
@@ -287,7 +287,7 @@ function skip(reader: ByteReader, wireType: number): void {
   else if (wireType === FIXED32) reader.bytes(4)
   else if (wireType === GROUP_START)
     throw new DataError('', 'the data has a group, which is not supported')
-  else throw new DataError('', 'the data does not fit the schema')
+  else throw new DataError('', 'the data does not match the schema')
 }
 
 function isAnyValue(type: FieldType): boolean {
@@ -329,7 +329,8 @@ function plainForm({ name }: MessageTable, value: JsonValue, path: string): Json
   if ((name !== TIMESTAMP && name !== DURATION) || typeof value !== 'string') return value
   const time = name === TIMESTAMP ? parseTimestamp(value) : parseDuration(value)
   if (time === null) {
-    const example = name === TIMESTAMP ? 'a time as 2026-01-31T12:00:00Z' : 'a duration as 1.5s'
+    const example =
+      name === TIMESTAMP ? 'a time such as 2026-01-31T12:00:00Z' : 'a duration such as 1.5s'
     throw new DataError(path, `${shown(value)} is not ${example}`)
   }
   return new Map<string, JsonValue>([

@@ -75,7 +75,7 @@ export class ProtoTables {
     if (known !== undefined) return known
     const type = this.#names.typeOf(name) ?? wellKnownMessage(name)
     if (type?.kind !== 'message') {
-      throw new DataError('', `data of type ${name.slice(1)} cannot be read and written here`)
+      throw new DataError('', `data of type ${name.slice(1)} is not supported`)
     }
     const table = this.#tableOf(name, type)
     this.#tables.set(name, table)

@@ -97,15 +97,13 @@ class JsonComparison {
     // `false` may stand in several places.
     if (isObject(reader.value)) seen.set(reader.value, writers.add(writer.value))
     if (reader.value === false) {
-      const message =
-        'the data may have something here, and the schema that reads it allows nothing'
+      const message = "the writer's schema allows a value here, and the reader's schema allows none"
       reasons.add(pair.path, 'additionalProperties', message)
       return
     }
     if (writer.value === true && PROPERTY.test(pair.path)) {
       const message =
-        'the data may have anything here already, as its schema is open: only closed objects ' +
-        '(additionalProperties: false) can get properties'
+        "the writer's schema is open and already allows any value here: properties can be added only to closed objects (additionalProperties: false)"
       reasons.add(pair.path, 'open object', message)
       return
     }
@@ -229,7 +227,7 @@ function limit(
   const known = numberOf(writer, keyword)
   const isMet = known !== undefined && isTighter(known, wanted)
   return [
-    { keyword, isMet, message: `${keyword} is ${wanted}, before ${known ?? 'without limit'}` },
+    { keyword, isMet, message: `${keyword} changed from ${known ?? 'without limit'} to ${wanted}` },
   ]
 }
 
@@ -292,7 +290,7 @@ function arrayDemands(pair: Pair, reader: JsonObject, writer: JsonObject): Deman
     })
   }
   const demands: Demand[] = [
-    { keyword: 'items', message: 'elements are not taken any more', pairs },
+    { keyword: 'items', message: 'elements are no longer accepted', pairs },
     ...limit('maxItems', reader, writer, atMost),
     ...noLess('minItems', reader, writer),
   ]
@@ -354,11 +352,11 @@ function objectDemands(
     return !known.has(name) && !(isObject(property) && property.has('default'))
   })
   return [
-    { keyword: 'properties', message: 'properties are not taken any more', pairs },
+    { keyword: 'properties', message: 'properties are no longer accepted', pairs },
     {
       keyword: 'required',
       isMet: missing.length === 0,
-      message: `${missing.join(', ')} may be missing in the data, is required and has no default`,
+      message: `${missing.join(', ')} is required and has no default, but may be missing in the data`,
     },
     ...limit('maxProperties', reader, writer, atMost),
     ...noLess('minProperties', reader, writer),

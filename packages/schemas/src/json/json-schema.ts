@@ -192,7 +192,7 @@ function checkValues(schema: JsonObject, at: string): void {
     const value = schema.get(name)
     if (value === undefined) continue
     if (!(value instanceof JsonNumber) || !Number.isInteger(value.value) || value.value < 0) {
-      refuse(name, 'a whole number from 0 on')
+      refuse(name, 'a non-negative integer')
     }
   }
   for (const name of ['multipleOf', 'maximum', 'minimum']) {

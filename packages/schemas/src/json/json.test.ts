@@ -42,9 +42,9 @@ t.test('references lead to definitions, anchors and other documents', async t =>
 })
 
 t.test('a new property is taken only where nothing could have been there before', async t => {
-  t.match(reasons(open({ a: { type: 'string' } }), open({})), [/as its schema is open/])
+  t.match(reasons(open({ a: { type: 'string' } }), open({})), [/schema is open/])
   t.same(reasons(closed({ a: { type: 'string' } }), closed({})), [])
-  t.match(reasons(closed({}), closed({ a: {} })), [/allows nothing/])
+  t.match(reasons(closed({}), closed({ a: {} })), [/allows none/])
 })
 
 t.test('leniently, an open object may get properties and be closed', async t => {
@@ -54,7 +54,7 @@ t.test('leniently, an open object may get properties and be closed', async t => 
   t.same(reasons(within(open({ a: text, b: text })), within(open({ a: text })), lenient), [])
   t.same(reasons(closed({ a: text }), open({ a: text }), lenient), [])
   t.match(reasons(open({ a: { type: 'integer' } }), open({ a: text }), lenient), [/type string/])
-  t.match(reasons(closed({}), closed({ a: text }), lenient), [/allows nothing/])
+  t.match(reasons(closed({}), closed({ a: text }), lenient), [/allows none/])
   t.match(reasons({ ...open({ a: text }), required: ['a'] }, open({}), lenient), [/is required/])
 })
 

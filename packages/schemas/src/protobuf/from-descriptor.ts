@@ -39,9 +39,7 @@ export function protoOfDescriptor(bytes: Buffer): ProtoFile {
   }
   const edition = EDITIONS.get(file.edition ?? 0) ?? null
   if (file.syntax === 'editions' && edition === null) {
-    throw new SchemaError(
-      `the file descriptor has an edition that is not known here: ${file.edition}`,
-    )
+    throw new SchemaError(`the file descriptor has an unsupported edition: ${file.edition}`)
   }
   // Neither has labels for fields that are there at most once.
   const isPlain = file.syntax === 'proto3' || edition !== null

@@ -39,7 +39,11 @@ export function protoIncompatibilities(reader: ProtoSide, writer: ProtoSide): In
   const reasons = new Reasons()
   if (reader.file.package !== writer.file.package) {
     const [now, before] = [reader.file.package, writer.file.package]
-    reasons.add('/package', 'package', `the package is '${now}', that of the data '${before}'`)
+    reasons.add(
+      '/package',
+      'package',
+      `the package is '${now}', but the writer's package is '${before}'`,
+    )
     return reasons.found
   }
   const comparison = new ProtoComparison(reasons, reader.names, writer.names)
@@ -106,7 +110,7 @@ class ProtoComparison {
     const before = this.#kind(this.#writer, writer, scope)
     const keys = [reader.mapKey, writer.mapKey].map(key => GROUPS[key ?? ''] ?? key)
     if (isMap !== (writer.mapKey !== null) || keys[0] !== keys[1] || now !== before) {
-      const message = `field ${reader.number} is ${typeText(reader)}, of the data ${typeText(writer)}`
+      const message = `field ${reader.number} is ${typeText(reader)}, but the writer's field is ${typeText(writer)}`
       this.#reasons.add(at, 'type', message)
       return
     }

@@ -109,7 +109,7 @@ class ProtoParser {
 
   #assigned(): string {
     this.#tokens.expect('=')
-    const value = this.#tokens.quoted('a quoted text')
+    const value = this.#tokens.quoted('a quoted string')
     this.#tokens.expect(';')
     return value
   }
@@ -235,7 +235,7 @@ class ProtoParser {
     tokens.expect('=')
     const number = tokens.integer('the number of a field')
     if (number < 1 || number > MAX_FIELD_NUMBER) {
-      throw new SchemaError(`field ${name} has the number ${number}`)
+      throw new SchemaError(`field ${name} has the invalid number ${number}`)
     }
     const options = this.#fieldOptions()
     if (type === 'group') {

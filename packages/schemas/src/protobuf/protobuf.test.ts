@@ -95,7 +95,7 @@ t.test('a descriptor that is cut off or nested too deep is refused', async t => 
 
 t.test('what protoc would refuse is refused, with the place', async t => {
   const cases: [string, RegExp][] = [
-    ['message A { int32 a = 0; }', /field a has the number 0/],
+    ['message A { int32 a = 0; }', /field a has the invalid number 0/],
     ['message A { int32 a }', /expected '=' at line 1, column 21, found '}'/],
     ['message A { B b = 1; }', /unknown type 'B'/],
     ['import "other.proto"; message A {}', /"other.proto" is imported and not among/],

@@ -38,7 +38,8 @@ export function subjectOf(certificate: Buffer): string {
   const fields = elements((body as Element).content)
   // version (unless 1), serial number, signature algorithm, issuer, validity, subject.
   const subject = fields[fields[0]?.tag === VERSION ? 5 : 4]
-  if (subject === undefined || subject.tag !== SEQUENCE) throw new RangeError('no certificate')
+  if (subject === undefined || subject.tag !== SEQUENCE)
+    throw new RangeError('the data is not a certificate')
   return elements(subject.content).map(relativeName).reverse().join(',')
 }
 
@@ -99,7 +100,7 @@ function elements(bytes: Buffer): Element[] {
     const lengthBytes = short < 0x80 ? 0 : short & 0x7f
     const length = lengthBytes === 0 ? short : bytes.readUIntBE(at + 2, lengthBytes)
     const start = at + 2 + lengthBytes
-    if (start + length > bytes.length) throw new RangeError('an element is cut off')
+    if (start + length > bytes.length) throw new RangeError('an element is truncated')
     found.push({
       tag,
       whole: bytes.subarray(at, start + length),

@@ -23,12 +23,12 @@ const FLAGS = new Set(['required', 'requisite', 'sufficient', 'optional'])
 export function parseJaas(text: string): JaasConfig {
   const tokens = tokensOf(text.trim())
   const [name = '', flag = ''] = tokens
-  if (tokens.at(-1) !== END) throw new Error('a JAAS configuration ends with a semicolon')
+  if (tokens.at(-1) !== END) throw new Error('a JAAS configuration must end with a semicolon')
   if (tokens.indexOf(END) !== tokens.length - 1) {
-    throw new Error('a JAAS configuration has one login module')
+    throw new Error('a JAAS configuration must have exactly one login module')
   }
   if (name === END || !FLAGS.has(flag.toLowerCase())) {
-    throw new Error("a JAAS configuration begins with a login module and the word 'required'")
+    throw new Error("a JAAS configuration must begin with a login module and the word 'required'")
   }
   const options = new Map<string, string>()
   for (let at = 2; at < tokens.length - 1; at += 3) {
@@ -46,7 +46,7 @@ function tokensOf(text: string): string[] {
   TOKEN.lastIndex = 0
   while (TOKEN.lastIndex < text.length) {
     const match = TOKEN.exec(text)
-    if (match === null) throw new Error('a JAAS configuration has an open quote')
+    if (match === null) throw new Error('the JAAS configuration has an unclosed quote')
     const [, double, single, word, sign] = match
     if (sign !== undefined) tokens.push(sign === '=' ? EQUALS : END)
     else tokens.push(word ?? (double ?? single ?? '').replace(/\\(.)/g, '$1'))

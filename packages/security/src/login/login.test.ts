@@ -130,7 +130,7 @@ t.test('a client does not prove itself to a server that asks for too much or too
   const parts = { user: 'u', password: 'p', isToken: false, nonce: 'abc' }
   const client = new ScramClient({ ...parts, mechanism: 'SCRAM-SHA-256' })
   const challenge = (nonce: string, count: number) => Buffer.from(`r=${nonce},s=AAAA,i=${count}`)
-  t.throws(() => client.prove(challenge('abcd', 4095)), /4095 iterations, allowed are/)
+  t.throws(() => client.prove(challenge('abcd', 4095)), /4095 iterations, but the allowed range is/)
   t.throws(() => client.prove(challenge('abcd', 900_000_000)), /900000000 iterations/)
   t.throws(() => client.prove(challenge('abc', 4096)), /does not belong/)
   t.throws(() => client.prove(challenge('xyz', 4096)), /does not belong/)

@@ -8,7 +8,7 @@ export function plainStep(message: Buffer, passwordOf: (user: string) => string 
   const parts = message.toString().split('\0')
   const [authzid = '', user = '', password = ''] = parts
   if (parts.length !== 3) {
-    return refused('Authentication failed: a PLAIN message has three parts')
+    return refused('Authentication failed: a PLAIN message must have three parts')
   }
   if (user === '') return refused('Authentication failed: username not specified')
   if (password === '') return refused('Authentication failed: password not specified')

@@ -49,12 +49,12 @@ export class ScramClient {
     const saltBytes = parseBase64(salt)
     const { mechanism, password } = this.#parts
     if (saltBytes === null || !nonce.startsWith(this.#parts.nonce) || nonce === this.#parts.nonce) {
-      throw new Error('the server sent a SCRAM message that does not belong to this log-in')
+      throw new Error('the server sent a SCRAM message that does not belong to this authentication')
     }
     const count = Number(iterations)
     if (count < MIN_ITERATIONS || count > MAX_ITERATIONS) {
       throw new Error(
-        `the server asks for ${count} iterations, allowed are ${MIN_ITERATIONS} to ${MAX_ITERATIONS}`,
+        `the server asks for ${count} iterations, but the allowed range is ${MIN_ITERATIONS} to ${MAX_ITERATIONS}`,
       )
     }
     const salted = saltPassword(mechanism, password, { salt: saltBytes, iterations: count })

@@ -43,7 +43,7 @@ export function entityProblem(pairs: readonly (readonly [string, string | null])
     seen.add(type)
   }
   if (!seen.has('ip')) return null
-  if (seen.size > 1) return 'An ip has quotas of its own: no user and no client-id beside it'
+  if (seen.size > 1) return 'An ip entity cannot be combined with a user or client-id'
   const name = pairs[0]?.[1] ?? null
   return name === null || isAddress(name) ? null : `${name} is not a valid IP address`
 }

@@ -65,7 +65,7 @@ function revealed(hidden: Buffer, password: string): Buffer {
   const chars = javaChars(password)
   // In an EncryptedPrivateKeyInfo, the encrypted bytes are the last element.
   const at = hidden.indexOf(Buffer.from('2b060104012a02110101', 'hex'))
-  if (at < 0) throw new Error('the key is hidden in an unknown way')
+  if (at < 0) throw new Error('the key is encrypted with an unsupported algorithm')
   const octets = hidden.indexOf(0x04, at + 10)
   const short = hidden.readUInt8(octets + 1)
   const start = octets + 2 + (short < 0x80 ? 0 : short & 0x7f)
@@ -129,7 +129,7 @@ class JksReader {
 
   #take(count: number): Buffer {
     const end = this.#at + count
-    if (end > this.#bytes.length) throw new RangeError('the file is cut off')
+    if (end > this.#bytes.length) throw new RangeError('the file is truncated')
     const taken = this.#bytes.subarray(this.#at, end)
     this.#at = end
     return taken

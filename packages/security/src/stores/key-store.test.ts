@@ -56,7 +56,7 @@ t.test('a store that cannot be read says why, and no password', t => {
     ['p12', () => readKeyStore(file('client.p12'), wrong), /^its password is missing or wrong$/],
     ['pem', () => readKeyStore(file('client-encrypted.pem'), wrong), /^the password of its key is/],
     ['no key', () => readKeyStore(file('ca.pem'), wrong), /^it has no private key$/],
-    ['trusted only', () => readKeyStore(file('trust.jks'), passwords), /^it has no key that/],
+    ['trusted only', () => readKeyStore(file('trust.jks'), passwords), /^none of its keys/],
     [
       'text',
       () => readTrustStore(Buffer.from('hello'), null),
@@ -65,7 +65,7 @@ t.test('a store that cannot be read says why, and no password', t => {
     [
       'cut off',
       () => readTrustStore(file('trust.jks').subarray(0, 90), null),
-      /cut off|out of range/,
+      /truncated|out of range/,
     ],
     ['empty', () => readTrustStore(Buffer.alloc(0), null), /^it is neither/],
   ]

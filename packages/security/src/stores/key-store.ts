@@ -39,7 +39,8 @@ export function readKeyStore(bytes: Buffer, passwords: StorePasswords): KeyPair 
   if (isPem(bytes)) return keyPairOfPem(bytes.toString(), passwords.key)
   if (isJks(bytes)) {
     const [entry] = readJks(bytes, passwords.store, passwords.key ?? passwords.store).keys
-    if (entry === undefined) throw new Error('it has no key that the given passwords open')
+    if (entry === undefined)
+      throw new Error('none of its keys can be decrypted with the given passwords')
     return { key: pemOfKey(entry.key), certificate: entry.chain.map(pemOf).join('') }
   }
   const { keys, certificates } = pkcs12Of(bytes, passwords.store ?? passwords.key)
@@ -76,7 +77,7 @@ export function keyPairOfPem(text: string, password: string | null): KeyPair {
   for (const certificate of certificates) checkCertificate(certificate)
   const parsed = privateKeyOf(key, password)
   if (!new X509Certificate(certificates[0] ?? '').checkPrivateKey(parsed)) {
-    throw new Error('its first certificate is not for its key')
+    throw new Error('its first certificate does not match its key')
   }
   const plain = parsed.export({ format: 'pem', type: 'pkcs8' }).toString()
   return { key: plain, certificate: certificates.map(each => `${each}\n`).join('') }
@@ -89,7 +90,7 @@ function privateKeyOf(key: string, password: string | null): KeyObject {
     // OpenSSL's messages do not help the operator.
     const isEncrypted = key.includes('ENCRYPTED')
     throw new Error(
-      isEncrypted ? 'the password of its key is missing or wrong' : 'its key is broken',
+      isEncrypted ? 'the password of its key is missing or wrong' : 'its key is invalid',
     )
   }
 }
@@ -109,7 +110,7 @@ function checkCertificate(pem: string): void {
   try {
     new X509Certificate(pem)
   } catch {
-    throw new Error('one of its certificates is broken')
+    throw new Error('one of its certificates is invalid')
   }
 }
 

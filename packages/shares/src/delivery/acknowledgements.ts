@@ -50,7 +50,7 @@ export function acknowledgedRuns(
   for (const { firstOffset, lastOffset, acknowledgeTypes } of batches) {
     if (firstOffset > lastOffset) return invalid(`offsets ${firstOffset} to ${lastOffset}`)
     if (firstOffset < endOffset)
-      return invalid(`offset ${firstOffset} is not behind the last batch`)
+      return invalid(`offset ${firstOffset} does not follow the previous batch`)
     endOffset = lastOffset + 1
     const typeCount = acknowledgeTypes.length
     const count = endOffset - firstOffset

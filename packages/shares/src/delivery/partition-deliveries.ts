@@ -248,7 +248,7 @@ export class PartitionDeliveries {
         nowMs,
       })
       if (error !== null) {
-        const message = `offsets ${run.firstOffset} to ${run.endOffset - 1} are not held by the member`
+        const message = `offsets ${run.firstOffset} to ${run.endOffset - 1} are not acquired by the member`
         return refused(error, message)
       }
     }

@@ -24,7 +24,7 @@ export function recordTimeOf(headers: readonly RecordHeader[], appendedMs: numbe
     if (TIME_HEADERS.has(key)) texts.set(key, value?.toString('utf8').trim() ?? '')
   }
   const given = [DELIVER_AT, DELAY_MS, CRON].filter(name => texts.has(name))
-  if (given.length > 1) return invalid(`${given.join(' and ')} exclude each other`)
+  if (given.length > 1) return invalid(`${given.join(' and ')} cannot be used together`)
   const at = texts.get(DELIVER_AT)
   if (at !== undefined) {
     const dueMs = /^\d{1,15}$/.test(at) ? Number(at) : parseIsoTime(at)
@@ -45,7 +45,9 @@ export function recordTimeOf(headers: readonly RecordHeader[], appendedMs: numbe
   if (zone === null) return invalid(`${TIME_ZONE} ${quoted(zoneName ?? '')} is not known`)
   const cron = Cron.parse(text, zone)
   if (cron === null || !cron.isPossible) {
-    return invalid(`${CRON} ${quoted(text)} is not a time of five fields that ever comes`)
+    return invalid(
+      `${CRON} ${quoted(text)} is not a five-field cron expression that matches any time`,
+    )
   }
   return { kind: 'cron', cron }
 }

@@ -137,7 +137,7 @@ export class ShareStateShard {
       const refusal = refusalOf(key, known, { leaderEpoch, stateEpoch })
       if (refusal !== null || known === undefined) return refusal ?? done(key)
       const isValid = write.stateBatches.every(isValidBatch)
-      if (!isValid) return failed(key, 'INVALID_REQUEST', 'a state batch makes no sense')
+      if (!isValid) return failed(key, 'INVALID_REQUEST', 'a state batch is invalid')
       const { deliveryCompleteCount, stateBatches } = write
       const { snapshotEpoch } = known
       const value = {
@@ -285,7 +285,7 @@ function refusalOf(
   epochs: { readonly leaderEpoch: number; readonly stateEpoch: number | null },
 ): Result | null {
   const { leaderEpoch, stateEpoch } = epochs
-  if (known === undefined) return failed(key, 'INVALID_REQUEST', 'the state was not initialised')
+  if (known === undefined) return failed(key, 'INVALID_REQUEST', 'the state was not initialized')
   if (leaderEpoch < 0 || (stateEpoch ?? 0) < 0) {
     return failed(key, 'INVALID_REQUEST', 'an epoch is negative')
   }

@@ -19,7 +19,7 @@ export function securityOf(tls?: boolean | ClientTls, sasl?: ClientSasl): Client
 
 function tlsOf({ ca, cert, key }: ClientTls): ClientSecurity['tls'] {
   if ((cert === undefined) !== (key === undefined)) {
-    throw new Error('tls takes both cert and key, or neither')
+    throw new Error('tls.cert and tls.key must be set together')
   }
   const settings = new Map([['security.protocol', 'SSL']])
   if (ca !== undefined) settings.set('ssl.truststore.certificates', ca)
@@ -35,9 +35,11 @@ function loginOf({
 }: ClientSasl): ClientSecurity['login'] {
   const mechanism = MECHANISMS[name]
   if (mechanism === undefined) {
-    throw new Error(`sasl.mechanism is '${name}', known are ${Object.keys(MECHANISMS).join(', ')}`)
+    throw new Error(
+      `sasl.mechanism '${name}' is not supported: use one of ${Object.keys(MECHANISMS).join(', ')}`,
+    )
   }
-  if (!user || !password) throw new Error('sasl takes a username and a password')
+  if (!user || !password) throw new Error('sasl needs a username and a password')
   return mechanism === 'PLAIN'
     ? { mechanism, user, password }
     : { mechanism, user, password, isToken: false }

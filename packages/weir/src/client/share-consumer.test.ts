@@ -105,7 +105,7 @@ t.test('leaving the loop gives back what was not settled', async t => {
   await produce(weir, ['a', 'b', 'c'])
   for await (const record of consumerOf(weir)) {
     await record.accept()
-    await t.rejects(record.accept(), /settled already/)
+    await t.rejects(record.accept(), /already settled/)
     break
   }
   const rest: string[] = []
@@ -248,5 +248,5 @@ t.test('options that make no sense are told', async t => {
   t.throws(() => new ShareConsumer({ ...options, groupId: '' }), /groupId is empty/)
   t.throws(() => new ShareConsumer({ ...options, topics: [] }), /topics is empty/)
   t.throws(() => new ShareConsumer({ ...options, bootstrap: ':::' }), /is not HOST:PORT/)
-  t.throws(() => new ShareConsumer({ ...options, prefetch: -1 }), /prefetch is -1/)
+  t.throws(() => new ShareConsumer({ ...options, prefetch: -1 }), /prefetch must be .*, not -1/)
 })

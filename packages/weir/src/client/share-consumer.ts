@@ -37,12 +37,12 @@ export class ShareConsumer implements AsyncIterable<ShareRecord> {
     const { bootstrap, groupId, topics, clientId, tls, sasl, ...rest } = options
     const addresses = parseAddresses(bootstrap)
     if (addresses === null)
-      throw new Error(`'${bootstrap}' is not HOST:PORT, or several with commas`)
+      throw new Error(`'${bootstrap}' is not HOST:PORT or a comma-separated list of such addresses`)
     if (groupId === '') throw new Error('groupId is empty')
-    if (topics.length === 0) throw new Error('topics is empty: name one at least')
+    if (topics.length === 0) throw new Error('topics is empty: name at least one topic')
     const { prefetch = 0 } = rest
     if (!Number.isSafeInteger(prefetch) || prefetch < 0) {
-      throw new Error(`prefetch is ${prefetch}: it has to be a number of records`)
+      throw new Error(`prefetch must be a positive number of records, not ${prefetch}`)
     }
     this.#options = options
     this.#env = createNodeEnv({ log: { level: 'silent' } })
@@ -88,7 +88,7 @@ export class ShareConsumer implements AsyncIterable<ShareRecord> {
   ): Promise<void> {
     const { concurrency = 1, onError } = options
     if (!Number.isSafeInteger(concurrency) || concurrency < 1) {
-      throw new Error(`concurrency is ${concurrency}: it has to be 1 at least`)
+      throw new Error(`concurrency must be at least 1, not ${concurrency}`)
     }
     const work = async () => {
       for (;;) {

@@ -1,10 +1,10 @@
 // The published types of the share consumer. They must not refer to other packages.
 
-/** PEM texts. */
+/** Certificates and keys, as PEM strings. */
 export interface ClientTls {
   /** Certificates to trust. Default: those that Node trusts. */
   readonly ca?: string
-  /** The client's own certificate and key, where the broker asks for one. */
+  /** The client's own certificate and key, if the broker requires one. */
   readonly cert?: string
   readonly key?: string
 }
@@ -36,7 +36,7 @@ export interface ShareConsumerOptions {
   readonly maxWaitMs?: number
   /** The name of this client in the broker's logs. */
   readonly clientId?: string
-  /** `true` or certificates: connections are encrypted. */
+  /** Enables TLS. Pass `true`, or the certificates to use. */
   readonly tls?: boolean | ClientTls
   readonly sasl?: ClientSasl
 }
@@ -68,7 +68,7 @@ export interface ShareRecord {
   /** Returns the record to the group for another delivery. */
   release(): Promise<void>
   /**
-   * Marks the record as impossible to process. It goes to the group's dead letter topic, if there
+   * Marks the record as impossible to process. It goes to the group's dead-letter topic, if there
    * is one.
    */
   reject(): Promise<void>

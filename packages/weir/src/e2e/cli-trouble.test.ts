@@ -62,7 +62,7 @@ t.test('a consumer whose group does not answer says that it waits', async t => {
   weir.faults.clear()
   t.equal(await running, 0)
   t.equal(io.stdout.text, 'late\n')
-  t.match(io.stderr.text, /^weir: still waiting for partitions of group 'g': .*\n$/)
+  t.match(io.stderr.text, /^weir: still waiting for an assignment in group 'g': .*\n$/)
 })
 
 t.test('a member leaves its group when nobody reads its output any more', async t => {
@@ -152,7 +152,7 @@ t.test('an address that a broker gave is not blamed on --bootstrap', async t => 
   t.equal(code, 1)
   t.match(
     err,
-    /cannot connect to 127\.0\.0\.1:1: .* A broker gave this address: .*advertised\.listeners/,
+    /cannot connect to 127\.0\.0\.1:1: .* A broker advertised this address: .*advertised\.listeners/,
   )
 })
 

@@ -27,9 +27,9 @@ t.test('topics are created, listed, described, altered and deleted', async t => 
   t.match(await ok('topics', 'alter', 'life', '-p', '3'), /now has 3 partitions/)
   t.match(await run(['topics', 'alter', 'life', '-p', '1']), {
     code: 1,
-    err: /cannot be taken away/,
+    err: /cannot be reduced/,
   })
-  t.match(await run(['topics', 'delete', 'life']), { code: 1, err: /add --yes/ })
+  t.match(await run(['topics', 'delete', 'life']), { code: 1, err: /Add --yes/ })
   t.match(await run(['topics', 'describe', 'lief']), { code: 1, err: /did you mean 'life'/ })
   t.equal(await ok('topics', 'delete', 'life', '--yes'), 'Deleted life\n')
   t.equal(await ok('topics', 'list', '--names'), '')
@@ -95,7 +95,7 @@ t.test(
     node = await startWeir({ storage: directory, settings })
     t.match(await said(['consume', 'hurt', '--from', 'earliest', '-e', '--timeout', '4s']), {
       code: 1,
-      err: /CORRUPT_MESSAGE at offset 0 of hurt-0; it is damaged .*'weir doctor --data-dir/,
+      err: /CORRUPT_MESSAGE at offset 0 of hurt-0; the data was damaged .*'weir doctor --data-dir/,
     })
     await node.stop()
   },
@@ -139,7 +139,7 @@ t.test('a group consumes, shows its lag, and is reset, then deleted', async t =>
     { partition: 1, committed: 2, endOffset: 3, lag: 1 },
   ])
   const plan = await run(['groups', 'reset-offsets', 'crew', 'work:0', '--to', '1'])
-  t.match(plan, { code: 0, out: /work +0 +4 +1/, err: /add --execute/ })
+  t.match(plan, { code: 0, out: /work +0 +4 +1/, err: /Add --execute/ })
   t.match(await ok('groups', 'describe', 'crew'), /work +0 +4 +4 +0/, 'nothing was changed')
   await ok('groups', 'reset-offsets', 'crew', '--shift', '-1', '--execute')
   const file = join(t.testdir(), 'plan.csv')
@@ -191,7 +191,7 @@ t.test('a group with members is shown, and not reset; Ctrl-C lets it leave', asy
     'earliest',
     '--execute',
   ])
-  t.match(refused, { code: 1, err: /Stable with 1 member: stop them/ })
+  t.match(refused, { code: 1, err: /Stable with 1 member: stop the members/ })
   t.match(await run(['groups', 'delete', 'watchers', '-y']), { code: 1, err: /has 1 member:/ })
   io.interrupt.abort()
   t.equal(await consuming, 0)
@@ -233,13 +233,13 @@ t.test('settings are set, read, checked and unset', async t => {
   ]) {
     const refused = {
       code: 1,
-      err: /no setting 'retention\.sm' here: did you mean 'retention\.ms'/,
+      err: /no setting 'retention\.sm': did you mean 'retention\.ms'/,
     }
     t.match(await run(words), refused, words.join(' '))
   }
   t.match(await run(['configs', 'get', 'broker', 'log.retention.ms']), {
     code: 1,
-    err: /log\.retention\.ms is not set for all brokers/,
+    err: /log\.retention\.ms has no cluster-wide default/,
   })
   const secret = ['configs', 'set', 'broker/1', 'ssl.key.password=hunter2']
   t.equal(await ok(...secret), "Set ssl.key.password=[hidden] for broker '1'\n")
@@ -296,7 +296,7 @@ t.test('lag is told in time; offsets are exported and imported as they were', as
   t.match(plan, {
     code: 0,
     err: /Nothing was changed/,
-    out: /old +aged +1 +- +7 +beyond the end, 0/,
+    out: /old +aged +1 +- +7 +after the log end offset, 0/,
   })
   t.match(await run(['groups', 'export', 'old']), { code: 1, err: /group 'old' does not exist/ })
   t.match(await run(['groups', 'import', file, '--execute']), { err: /Committed 2 offsets/ })
@@ -311,11 +311,14 @@ t.test('lag is told in time; offsets are exported and imported as they were', as
   t.ok(behind.lagSeconds >= 0 && behind.lagSeconds < 600, `${behind.lagSeconds} s behind`)
   t.equal(described.lagSeconds, behind.lagSeconds)
   t.equal(level.lagSeconds, 0)
-  t.match(await run(['groups', 'export']), { code: 2, err: /name groups, or say --all/ })
+  t.match(await run(['groups', 'export']), {
+    code: 2,
+    err: /name at least one group, or pass --all/,
+  })
   writeFileSync(file, 'old,aged,x\n')
   t.match(await run(['groups', 'import', file]), { code: 1, err: /line 1 is not GROUP,TOPIC/ })
   writeFileSync(file, '{"format":"weir-group-offsets","groups":[{"group":"g","offsets":[{}]}]}')
-  t.match(await run(['groups', 'import', file]), { code: 1, err: /an offset that is none/ })
+  t.match(await run(['groups', 'import', file]), { code: 1, err: /an invalid offset/ })
   writeFileSync(file, 'a,aged,0,1\nb,aged,0,1\n')
   t.match(await run(['groups', 'import', file, '--group', 'c']), { code: 2, err: /has 2/ })
 })

@@ -82,8 +82,8 @@ t.test('the cluster and its quorum are described', async t => {
     code: 1,
     err: /Node 2 .*'weir quorum remove 2'.*broker 2 is still running: follow the steps/s,
   })
-  t.match(await run(['quorum', 'remove', '9', '--yes']), { code: 1, err: /node 9 does not vote/ })
-  t.match(await run(['quorum', 'add', '9']), { code: 1, err: /node 9 does not follow/ })
+  t.match(await run(['quorum', 'remove', '9', '--yes']), { code: 1, err: /node 9 is not a voter/ })
+  t.match(await run(['quorum', 'add', '9']), { code: 1, err: /node 9 is not an observer/ })
 })
 
 t.test('replicas move by a plan, which is only shown unless --execute', async t => {
@@ -100,15 +100,22 @@ t.test('replicas move by a plan, which is only shown unless --execute', async t 
   const plan = await ok('reassign', 'move', 'moving', '--to', '2-3', '--json')
   const path = file('plan.json', JSON.parse(plan))
   const done = await run(['reassign', 'move', '--plan', path, '--throttle', '50MB', '--execute'])
-  t.match(done, { code: 0, err: /2 partitions move/ })
+  t.match(done, { code: 0, err: /Started to reassign 2 partitions/ })
   const verified = await run(['reassign', 'verify', '--wait'])
-  t.match(verified, { code: 0, out: /Nothing moves/ })
+  t.match(verified, { code: 0, out: /No reassignments are in progress/ })
   t.match(verified.out, /Removed the throttle of topic moving/)
   t.notMatch(await ok('configs', 'get', 'broker/2'), /throttled/)
   for (const replicas of await replicasOf('moving')) t.same(replicas.toSorted(), [2, 3])
-  t.match(await run(['reassign', 'list']), { code: 0, out: '', err: 'Nothing moves.\n' })
-  t.match(await run(['reassign', 'cancel', '--all']), { code: 0, err: 'Nothing moves.\n' })
-  t.match(await run(['reassign', 'move', 'moving', '--to', '2-3']), { err: /there already/ })
+  t.match(await run(['reassign', 'list']), {
+    code: 0,
+    out: '',
+    err: 'No reassignments are in progress.\n',
+  })
+  t.match(await run(['reassign', 'cancel', '--all']), {
+    code: 0,
+    err: 'No reassignments are in progress.\n',
+  })
+  t.match(await run(['reassign', 'move', 'moving', '--to', '2-3']), { err: /already in place/ })
   t.match(await run(['reassign', 'move', 'moving', '--to', '7']), {
     code: 1,
     err: /broker 7 is not in the cluster/,
@@ -119,7 +126,7 @@ t.test('replicas move by a plan, which is only shown unless --execute', async t 
   t.notMatch(await ok('configs', 'get', 'topic/moving'), /throttled/, 'nothing is left of it')
   t.match(await run(['reassign', 'move', 'moving', '--to', '1', '-r', '2']), {
     code: 1,
-    err: /2 replicas need as many brokers, and there are 1/,
+    err: /factor of 2 needs that many brokers, but the plan can use only 1/,
   })
 })
 
@@ -147,9 +154,9 @@ t.test('partitions in need are found, and their leaders given back', async t => 
   await until('all are in sync', async () => {
     return (await ok('topics', 'describe', '--under-replicated', '--json')) === '[]\n'
   })
-  t.match(await ok('elect-leaders', 'safe'), /Elected a leader of safe-\d\n/)
+  t.match(await ok('elect-leaders', 'safe'), /Elected a leader for safe-\d\n/)
   t.match(await run(['elect-leaders', 'safe']), { code: 0, err: 'No election was needed.\n' })
-  t.match(await run(['elect-leaders', 'safe', '--unclean']), { code: 1, err: /add --yes/ })
+  t.match(await run(['elect-leaders', 'safe', '--unclean']), { code: 1, err: /Add --yes/ })
 })
 
 t.test('the drop-in scripts for a cluster', async t => {
@@ -260,8 +267,12 @@ t.test('replicas move while a broker is dead', async t => {
     /3 +\S+ +\S+ +\S+ +fenced/.test(await ok('cluster', 'describe')),
   )
   const replaced = ['reassign', 'move', 'away', '--to', '1-2', '--throttle', '50MB', '--execute']
-  t.match(await run(replaced), { code: 0, err: /1 partition moves/ }, 'a dead broker is replaced')
-  t.match(await run(['reassign', 'verify', '--wait']), { code: 0, out: /Nothing moves/ })
+  t.match(
+    await run(replaced),
+    { code: 0, err: /Started to reassign 1 partition/ },
+    'a dead broker is replaced',
+  )
+  t.match(await run(['reassign', 'verify', '--wait']), { code: 0, out: /No reassignments are in progress/ })
 })
 
 t.test('a move of a partition without a leader names the broker to start', async t => {
@@ -292,7 +303,7 @@ t.test('before a broker is forgotten, what still counts on it is named', async t
   const { code, err } = await run(['cluster', 'unregister', '3', '--yes'])
   t.equal(code, 0)
   t.match(err, /Broker 3 still has replicas.* 'weir reassign move .*moving.* --to 1,2 --execute'/)
-  t.match(err, /Node 3 still votes.* 'weir quorum remove 3'/)
+  t.match(err, /Node 3 is still a voter.* 'weir quorum remove 3'/)
 })
 
 t.test('the doctor misses the active controller, though a broker names one', async t => {

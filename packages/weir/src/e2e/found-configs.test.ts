@@ -75,7 +75,7 @@ t.test('a file from the days of ZooKeeper', async t => {
   writeFileSync(file, lines.join('\n'))
   const { ready, log } = await start(['--config', file])
   t.match(ready, /ready: node 0 at/, log)
-  t.match(log, /zookeeper\.connect, log\.message\.format\.version: no meaning here any more/)
+  t.match(log, /ignoring obsolete settings: zookeeper\.connect, log\.message\.format\.version/)
 })
 
 t.test('the environment of a container, and a value that the first start had set', async t => {
@@ -102,6 +102,6 @@ t.test('the environment of a container, and a value that the first start had set
   t.match(again.ready, /ready: node 1 at/, again.log)
   t.match(
     again.log,
-    /min\.insync\.replicas is 1 instead of 2 as given at the start: it was set for all/,
+    /min\.insync\.replicas is 1, not 2 as given at startup, because it was set for all/,
   )
 })

@@ -236,7 +236,7 @@ t.test('a script that is asked to encrypt sends nothing in the clear', async t =
   await ok('topics', 'create', 'secret', '-p', '1')
   const file = join(t.testdir(), 'client.properties')
   // There is no Kerberos, which is the mechanism unless another one is named.
-  const refusal = { code: 1, err: /ConfigException: sasl\.mechanism is GSSAPI, known are/ }
+  const refusal = { code: 1, err: /ConfigException: sasl\.mechanism GSSAPI is not supported/ }
   for (const line of ['security.protocol=SASL_SSL', 'security.protocol SASL_SSL ']) {
     writeFileSync(file, `${line}\n`)
     for (const option of ['--producer.config', '--command-config']) {
@@ -261,7 +261,7 @@ t.test('a script that is asked to encrypt sends nothing in the clear', async t =
   // This broker speaks no TLS: the record is not sent in another way.
   const tls = ['--topic', 'secret', '--command-property', 'security.protocol=SSL']
   t.match(await tool('kafka-console-producer', [...tls, '--max-block-ms', '2000'], 'a\n'), {
-    err: /TLS failed: the other side .*speak TLS/,
+    err: /TLS failed: the peer .*uses? TLS/,
   })
   t.match(await tool('kafka-get-offsets', ['--topic', 'secret']), { out: 'secret:0:0\n' })
 })

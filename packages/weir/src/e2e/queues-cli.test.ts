@@ -15,9 +15,9 @@ function workerOf(groupId: string): ShareConsumer {
 
 t.test('a queue is made, looked into, paused, purged, and its dead letters go back', async t => {
   const made = await ok('queues', 'create', 'mails', '-p', '1', '-c', 'weir.share.fair.by=key')
-  t.equal(made, 'Queue mails: topic mails, group mails, dead letters dlq.mails\n')
-  t.match(await run(['queues', 'list']), { err: /^No queue has had a worker yet/ })
-  t.match(await run(['queues', 'peek', 'mails']), { err: /begins with its first worker/ })
+  t.equal(made, 'Queue mails: topic mails, group mails, dead-letter topic dlq.mails\n')
+  t.match(await run(['queues', 'list']), { err: /^No queue has had a consumer yet/ })
+  t.match(await run(['queues', 'peek', 'mails']), { err: /when its first consumer joins/ })
   await ok('queues', 'pause', 'mails', '--tenant', 'c')
   await run(['produce', 'mails', '--key-separator', ':'], 'a:1\na:2\nb:3\na:4\n')
   const worker = workerOf('mails')
@@ -30,7 +30,7 @@ t.test('a queue is made, looked into, paused, purged, and its dead letters go ba
   // Until the broker hears that the dead letter is in its topic, it counts there and here.
   await until(async () => (await listed()).setAside === 0)
   t.match(await listed(), { topic: 'mails', waiting: 3, held: 0, retrying: 0, dead: 1 })
-  t.match(await ok('queues', 'list'), /^GROUP +TOPIC +WAITING +HELD.*\nmails +mails +3 +0 +0 +1 /)
+  t.match(await ok('queues', 'list'), /^GROUP +TOPIC +WAITING +ACQUIRED.*\nmails +mails +3 +0 +0 +1 /)
   const tenants = await ok('queues', 'list', 'mails', '--by', 'tenant')
   t.match(tenants, /\nmails +a +2 +0 +0\nmails +b +1 +0 +0\n$/)
   t.match(
@@ -47,7 +47,7 @@ t.test('a queue is made, looked into, paused, purged, and its dead letters go ba
   await second?.accept()
   await ok('queues', 'pause', 'mails')
   const resumed = await run(['queues', 'resume', 'mails', '--tenant', 'b'])
-  t.match(resumed, { code: 2, err: /all of mails is paused/ }, 'b does not go on')
+  t.match(resumed, { code: 2, err: /the whole group mails is paused/ }, 'b does not go on')
   await ok('queues', 'resume', 'mails')
   t.equal(await ok('queues', 'purge', 'mails', '--key', 'b', '--yes'), 'Purged 1 record of mails\n')
 
@@ -55,7 +55,7 @@ t.test('a queue is made, looked into, paused, purged, and its dead letters go ba
   t.match(planned, /mails +Offset rejected by client\. +1\n/)
   t.equal(
     await ok('queues', 'redrive', 'mails', '--reason', 'REJECTED', '--execute'),
-    'Sent 1 of 1 dead letters back\n',
+    'Sent 1 of 1 dead-letter records back\n',
   )
   t.match(await ok('queues', 'redrive', 'mails', '--execute'), /^Sent 0 of 0/)
   const rest = [await worker.next(), await worker.next()]
@@ -69,7 +69,7 @@ t.test('a queue is made, looked into, paused, purged, and its dead letters go ba
   const explained = await ok('queues', 'explain', 'mails', '0', '0')
   t.match(explained, /rejected/, 'also when all workers have gone')
   await ok('queues', 'purge', 'mails', '--yes')
-  t.match(await run(['queues', 'peek', 'mails']), { out: '', err: 'No record waits.\n' })
+  t.match(await run(['queues', 'peek', 'mails']), { out: '', err: 'No records are waiting.\n' })
 })
 
 t.test('the records of a tenant are given up though no worker is there', async t => {
@@ -90,7 +90,10 @@ t.test('large dead letters go back, too', async t => {
   const worker = workerOf('files')
   for (const _ of [1, 2]) await (await worker.next())?.reject()
   await until(async () => (await ok('queues', 'redrive', 'files')).includes(' 2\n'))
-  t.equal(await ok('queues', 'redrive', 'files', '--execute'), 'Sent 2 of 2 dead letters back\n')
+  t.equal(
+    await ok('queues', 'redrive', 'files', '--execute'),
+    'Sent 2 of 2 dead-letter records back\n',
+  )
   t.same([textOf(await worker.next()).at(-1), textOf(await worker.next()).at(-1)], ['1', '2'])
   await worker.close()
 })
@@ -119,7 +122,7 @@ t.test('what cannot be done is said', async t => {
     code: 1,
     err: /did you mean 'weir.share.order'/,
   })
-  t.match(await run(['queues', 'pause', 'mails', '--tenant', 'a,b']), { err: /cannot stand in/ })
-  t.match(await run(['queues', 'redrive', 'mails', '--rate', '0']), { err: /--rate is a number/ })
+  t.match(await run(['queues', 'pause', 'mails', '--tenant', 'a,b']), { err: /cannot be written in/ })
+  t.match(await run(['queues', 'redrive', 'mails', '--rate', '0']), { err: /--rate must be a number/ })
   t.match(await run(['queues', 'explain', 'plain', '0', '0']), { err: /no share group consumes/ })
 })

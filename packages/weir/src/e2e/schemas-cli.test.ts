@@ -62,7 +62,7 @@ t.test('records are written and read as JSON by schemas of all three kinds', asy
     t.match(await run(read), { out: `${SHOWN[name as keyof typeof SHOWN]}\n` })
     t.match(await run([...read, '--json']), { out: /"value":\{"id":/ })
     const bad = await run(['produce', topic, '--schema'], '{"id":"x"}')
-    t.match(bad, { code: 1, err: /line 1 does not fit schema \d: id: "x" is not/ })
+    t.match(bad, { code: 1, err: /line 1 does not match schema \d: id: "x" is not/ })
   }
 })
 
@@ -84,7 +84,7 @@ t.test('what was read as JSON is written again, texts included', async t => {
   t.match(await run(['consume', 'named', '--schema', '--from', 'earliest', '-e']), {
     code: 1,
     out: '"5"\n"5"\n',
-    err: /the value of named-0 at offset 2 is no data of its schema/,
+    err: /the value of named-0 at offset 2 cannot be decoded with its schema/,
   })
   // Records without a schema have their data in a text.
   const inside = JSON.stringify({ value: '{"id":7}' })
@@ -93,7 +93,7 @@ t.test('what was read as JSON is written again, texts included', async t => {
   const bad = JSON.stringify({ value: '{"id":"x"}' })
   t.match(await run(records, bad), {
     code: 1,
-    err: /line 1 does not fit schema \d: id: "x" is not/,
+    err: /line 1 does not match schema \d: id: "x" is not/,
   })
 })
 
@@ -110,13 +110,13 @@ t.test('schemas are listed, shown, checked and deleted', async t => {
   })
   t.match(await run(['schemas', 'register', 'avro-avsc-value', file]), {
     code: 1,
-    err: /refuses: the schema is incompatible .*409/,
+    err: /refused the request: the schema is incompatible .*409/,
   })
   const hidden = await run(['schemas', 'delete', 'avro-avsc-value'])
   t.match(hidden, { out: "Deleted subject 'avro-avsc-value'\n" })
-  t.match(await run(['schemas', 'delete', 'avro-avsc-value', '--permanent']), { err: /add --yes/ })
+  t.match(await run(['schemas', 'delete', 'avro-avsc-value', '--permanent']), { err: /Add --yes/ })
   const gone = await run(['schemas', 'delete', 'avro-avsc-value', '--permanent', '-y'])
-  t.match(gone, { code: 0, out: /for good/ })
+  t.match(gone, { code: 0, out: /permanently/ })
   t.match(await run(['schemas', 'show', 'avro-avsc-value']), { code: 1, err: /not found/ })
   t.match(await node.run(['schemas', 'list', '--registry', 'x:1']), { code: 2 })
 })

@@ -183,8 +183,8 @@ t.test(
     const foreigner = { key: foreign.key, cert: foreign.certificate }
     // Node cannot encrypt an alert that names the cause, which TLS 1.3 would ask for.
     const cases = [
-      ['TLSv1.2', {}, /alert handshake failure/, /shows no certificate/],
-      ['TLSv1.3', {}, /alert certificate required/, /shows no certificate/],
+      ['TLSv1.2', {}, /alert handshake failure/, /sent no certificate/],
+      ['TLSv1.3', {}, /alert certificate required/, /sent no certificate/],
       ['TLSv1.2', foreigner, /alert unknown ca/, /is refused: unable to/],
       ['TLSv1.3', foreigner, /alert bad record mac/, /is refused: unable to/],
     ] as const
@@ -222,10 +222,10 @@ t.test(
 
 t.test('options of a secured broker that make no sense are told in a sentence', async t => {
   const wrong = [
-    [{ users: { alice: '' } }, /user 'alice' needs a password/],
-    [{ users: ['alice'] }, /users are names with their passwords/],
+    [{ users: { alice: '' } }, /the password of user 'alice' must be/],
+    [{ users: ['alice'] }, /users must map names to passwords/],
     [{ users: { 'a b': 'x' } }, /the name 'a b' cannot be written/],
-    [{ tls: 'yes' }, /tls is true or false, not "yes"/],
+    [{ tls: 'yes' }, /tls must be true or false, not "yes"/],
   ] as const
   for (const [options, message] of wrong) {
     await t.rejects(startWeir(options as never), { name: 'OperatorError', message })
@@ -263,8 +263,8 @@ t.test('commands tell a user with few rights what they cannot tell', SLOW, async
     out: /^User:system:serviceaccount:shop:app may read/,
   })
   await root('acls', 'add', 'alice', 'write', 'topic/t')
-  t.match(await alice('doctor'), { code: 0, out: /note this user may not look for hanging/ })
-  t.match(await alice('topics', 'describe', 't'), { code: 0, out: /lacks describe-configs/ })
+  t.match(await alice('doctor'), { code: 0, out: /note this user is not authorized to check for hanging/ })
+  t.match(await alice('topics', 'describe', 't'), { code: 0, out: /lacks the describe-configs/ })
   const refused = { code: 1, err: /authorization.failed/i }
   t.match(await alice('topics', 'describe', 't', '--under-min-isr'), refused)
   t.match(await alice('topics', 'delete', 'hidden', '--if-exists', '--yes'), refused)
@@ -297,8 +297,8 @@ t.test('commands tell a user with few rights what they cannot tell', SLOW, async
   await root('acls', 'add', 'alice', 'describe', 'cluster')
   t.match(await alice('reassign', 'verify'), {
     code: 0,
-    out: 'Nothing moves.\n',
-    err: /^A throttle may be left/,
+    out: 'No reassignments are in progress.\n',
+    err: /^A throttle may remain/,
   })
 })
 

@@ -54,7 +54,7 @@ t.test('an open transaction is listed, described and taken from its producer', a
     code: 1,
     err: /could not be found/,
   })
-  t.match(await run(['transactions', 'abort', 'billing']), { code: 1, err: /add --yes/ })
+  t.match(await run(['transactions', 'abort', 'billing']), { code: 1, err: /Add --yes/ })
   t.match(await ok('transactions', 'abort', 'billing', '--yes'), /Fenced the producer of billing/)
   await t.rejects(transaction.commit())
   t.match(await ok('transactions', 'describe', 'billing'), /State: +Empty/)

@@ -93,7 +93,7 @@ t.test('a step that there is not is named', async t => {
     const { faults } = weir
     t.throws(
       () => faults.failTransaction('begin' as 'commit'),
-      /no step 'begin': there are records/,
+      /no step 'begin': choose from records/,
     )
   })
 })

@@ -28,11 +28,11 @@ const LOG_LEVELS = ['debug', 'info', 'warn', 'error']
 const OWN_SETTINGS: Readonly<Record<string, string>> = {
   'node.id': 'brokers are numbered from 1',
   'broker.id': 'brokers are numbered from 1',
-  listeners: 'take the options host and port',
-  'controller.quorum.voters': 'take the option brokers',
-  'log.dirs': 'take the option storage',
-  'log.dir': 'take the option storage',
-  'weir.http.listen': 'there is no HTTP in a test',
+  listeners: 'use the options host and port',
+  'controller.quorum.voters': 'use the option brokers',
+  'log.dirs': 'use the option storage',
+  'log.dir': 'use the option storage',
+  'weir.http.listen': 'embedded brokers have no HTTP listener',
 }
 
 /** Throws an OperatorError for the first mistake. */
@@ -47,37 +47,37 @@ export function checkOptions(options: StartWeirOptions): void {
     logLevel,
     port = 0,
   } = options
-  check(brokers === 1 || brokers === 3, `brokers is 1 or 3, not ${shown(brokers)}`)
+  check(brokers === 1 || brokers === 3, `brokers must be 1 or 3, not ${shown(brokers)}`)
   check(
     clock === 'system' || clock === 'manual',
-    `clock is 'system' or 'manual', not ${shown(clock)}`,
+    `clock must be 'system' or 'manual', not ${shown(clock)}`,
   )
-  check(storage !== '', "storage is 'memory' or a directory, not ''")
+  check(storage !== '', "storage must be 'memory' or a directory, not ''")
   check(
     logLevel === undefined || LOG_LEVELS.includes(logLevel),
-    `logLevel is one of ${LOG_LEVELS.join(', ')}, not ${shown(logLevel)}`,
+    `logLevel must be one of ${LOG_LEVELS.join(', ')}, not ${shown(logLevel)}`,
   )
   check(
     Number.isInteger(port) && port >= 0 && port <= 65_535,
-    `port is a number up to 65535, not ${shown(port)}`,
+    `port must be a number from 0 to 65535, not ${shown(port)}`,
   )
   const { users = {}, tls = false } = options
-  check(typeof tls === 'boolean', `tls is true or false, not ${shown(tls)}`)
+  check(typeof tls === 'boolean', `tls must be true or false, not ${shown(tls)}`)
   check(
     typeof users === 'object' && users !== null && !Array.isArray(users),
-    "users are names with their passwords: { alice: 'secret' }",
+    "users must map names to passwords, such as { alice: 'secret' }",
   )
   for (const [name, password] of Object.entries(users)) {
     const isName = /^[^\s=;"']+$/.test(name)
     check(isName, `users: the name '${name}' cannot be written in a JAAS configuration`)
     const isPassword = typeof password === 'string' && password !== ''
-    check(isPassword, `user '${name}' needs a password that is a text`)
+    check(isPassword, `the password of user '${name}' must be a non-empty string`)
   }
   for (const key of Object.keys(settings ?? {})) {
     const instead = OWN_SETTINGS[key]
     check(instead === undefined, `startWeir sets ${key} itself: ${instead}`)
   }
-  check(Array.isArray(topics), `topics is a list of names or objects, not ${shown(topics)}`)
+  check(Array.isArray(topics), `topics must be an array of names or objects, not ${shown(topics)}`)
   for (const topic of topics) checkTopic(topic)
 }
 
@@ -89,7 +89,7 @@ function checkTopic(topic: string | TopicOptions): void {
   for (const [key, count] of Object.entries({ partitions, replicationFactor })) {
     check(
       count === undefined || Number.isInteger(count),
-      `topic '${name}': ${key} is a whole number, not ${shown(count)}`,
+      `topic '${name}': ${key} must be a whole number, not ${shown(count)}`,
     )
   }
 }
@@ -99,7 +99,7 @@ function checkNames(what: string, options: unknown, known: readonly string[]): v
   check(isObject, `${what} takes an object with options, not ${shown(options)}`)
   for (const key of Object.keys(options as object)) {
     const near = nearestName(key, known)
-    const advice = near === null ? `there are ${known.join(', ')}` : `did you mean '${near}'?`
+    const advice = near === null ? `choose from ${known.join(', ')}` : `did you mean '${near}'?`
     check(known.includes(key), `${what} has no option '${key}': ${advice}`)
   }
 }

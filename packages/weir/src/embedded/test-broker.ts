@@ -67,7 +67,7 @@ export class TestBroker {
    * Resolves when clients are served. Throws an OperatorError for problems that the caller can fix.
    */
   async start(): Promise<void> {
-    if (this.#life !== null) throw new Error(`broker ${this.id} is running`)
+    if (this.#life !== null) throw new Error(`broker ${this.id} is already running`)
     const { id, world, faults, listeners = [], security } = this.#options
     const { settings } = loadSettings({
       given: this.#options.settings,
@@ -95,7 +95,7 @@ export class TestBroker {
       })
       // What a killed broker waits for never comes, so its start would not end either.
       const overtaken = life.ended.then(() => {
-        throw new Error(`broker ${id} was stopped while it started`)
+        throw new Error(`broker ${id} was stopped while it was starting`)
       })
       const node = await Promise.race([starting, overtaken])
       const [listener] = node.listeners

@@ -27,7 +27,7 @@ export class TestTime {
    * meanwhile, even beyond the end.
    */
   async advance(ms: number): Promise<void> {
-    if (!(ms >= 0)) throw new RangeError(`time goes forward only, not by ${ms} ms`)
+    if (!(ms >= 0)) throw new RangeError(`the clock can only move forward, not by ${ms} ms`)
     const untilMs = this.#clock.monotonicMs() + ms
     do await this.#settle()
     while (this.#clock.monotonicMs() <= untilMs && !this.#clock.step(untilMs))

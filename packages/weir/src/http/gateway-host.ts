@@ -48,7 +48,7 @@ export class GatewayHost {
   }
 
   get #serving(): WeirNode {
-    if (this.#node === null) throw new OperatorError('the node does not serve clients yet')
+    if (this.#node === null) throw new OperatorError('the node is not ready yet')
     return this.#node
   }
 

@@ -8,7 +8,7 @@ export const LASTING = /^\/(consumers|v3\/clusters)\/.+\/records$/
 /** The gateway is the last site and gets all paths that no other one serves. */
 const ALL = /^/
 
-/** @limit HTTP | Parallel requests to the REST API and the schema registry; as many again for reads and streams of records | requests | Further requests wait for their turn. */
+/** @limit HTTP | Parallel requests to the REST API and the schema registry; as many again for reads and streams of records | requests | Further requests are queued. */
 export const MAX_GATEWAY_REQUESTS = 64
 
 export class GatewayLoader implements HttpSite {
@@ -31,10 +31,10 @@ export class GatewayLoader implements HttpSite {
 
   async handle(request: HttpRequest): Promise<HttpResponse> {
     const { path, headers } = request
-    if (!this.#host.isReady) return textResponse(503, 'the node does not serve clients yet\n')
+    if (!this.#host.isReady) return textResponse(503, 'the node is not ready yet\n')
     const { sites } = await this.#host.open()
     const site = sites.find(each => each.serves(path, headers.get('accept') ?? ''))
     if (site !== undefined) return await site.handle(request)
-    return textResponse(404, `there is no ${path} here, only:\n${this.#index}`)
+    return textResponse(404, `${path} was not found. This node serves:\n${this.#index}`)
   }
 }

@@ -102,7 +102,7 @@ t.test(
       message: /schema 2 .* not registered under 'orders-value', but under 'others-value'/,
     })
     await t.rejects(send(Buffer.from('text')), {
-      message: /does not begin with the id of a schema/,
+      message: /does not begin with a schema id/,
     })
   },
 )

@@ -35,7 +35,7 @@ t.test('an address that is taken is a warning, and off is none', async t => {
     )
   }
   t.equal(await start(`127.0.0.1:${port}`), null)
-  t.match(warnings, [[/no web console, metrics and health/, { reason: /EADDRINUSE/ }]])
+  t.match(warnings, [[/could not start the HTTP listener/, { reason: /EADDRINUSE/ }]])
   t.equal(await start('off'), null)
   t.equal(warnings.length, 1)
   t.throws(
@@ -91,7 +91,7 @@ t.test('HTTPS has the certificate that the settings name now', async t => {
     return serialNumber
   }
   const before = await shown()
-  t.match(warnings, [/the certificate of HTTP ends in \d days?/])
+  t.match(warnings, [/the certificate of HTTP expires in \d days?/])
   const node = { isBroker: false, controlServices: { settings: { current: settingsOf(2) } } }
   endpoint?.onStarted(node as unknown as WeirNode)
   for (let turn = 0; turn < 100 && (await shown()) === before; turn++) {

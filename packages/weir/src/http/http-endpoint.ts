@@ -103,7 +103,7 @@ export class HttpEndpoint implements NodeWatcher {
       probe.close()
       const where = options.settings.get('weir.http.listen')
       env.log.warn(
-        'no web console, metrics and health: choose another address with --http HOST:PORT, or off',
+        'could not start the HTTP listener for the web console, metrics and health checks: choose another address with --http HOST:PORT, or pass --http off',
         {
           address: where,
           reason: errorMessage(error),

@@ -96,7 +96,7 @@ t.test('a subject has the rights of its topic', async t => {
   const path = '/subjects/orders-value/versions'
   t.match(await ask(BOB, 'POST', path, SCHEMA), {
     status: 403,
-    body: { error_code: 40301, message: /User:bob has no right to WRITE on topic 'orders'/ },
+    body: { error_code: 40301, message: /User:bob is not authorized to WRITE on topic 'orders'/ },
   })
   t.match(await ask(ALICE, 'POST', path, SCHEMA), { status: 200, body: { id: 1 } })
   t.match(await ask(ROOT, 'POST', '/subjects/secret-value/versions', { schema: '"int"' }), {

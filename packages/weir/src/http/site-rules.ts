@@ -36,7 +36,7 @@ export function frontDoorOf(
       // An unknown host name is usually a missing setting, and would push real changes out of the list.
       if (error !== 'FOREIGN_ORIGIN' || !webConsole.isReady || webConsole.isOff) return
       const noted = webConsole.api().then(api => api.noteRefusal(request, message))
-      env.log.background(noted, 'the note of a refused request')
+      env.log.background(noted, 'recording a refused request')
     },
   })
 }

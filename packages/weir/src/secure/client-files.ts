@@ -29,7 +29,7 @@ bootstrap.servers=${bootstrap}
 security.protocol=SASL_SSL
 sasl.mechanism=PLAIN
 sasl.jaas.config=${jaasText(PLAIN_MODULE, { username: user, password })}
-# Whom to trust. On another machine: where you have copied ca.pem to.
+# The certificate authority to trust. On another machine, set the path of your copy of ca.pem.
 ssl.truststore.type=PEM
 ssl.truststore.location=${join(path, 'ca.pem').replaceAll('\\', '\\\\')}
 `
@@ -42,7 +42,7 @@ security.protocol=SASL_SSL
 sasl.mechanism=PLAIN
 sasl.username=${user}
 sasl.password=${password}
-# Whom to trust. On another machine: where you have copied ca.pem to.
+# The certificate authority to trust. On another machine, set the path of your copy of ca.pem.
 ssl.ca.location=${join(path, 'ca.pem')}
 `
 }

@@ -30,24 +30,24 @@ export function nodeSettings({
     [`user_${user}`]: password,
     [`user_${NODE_USER}`]: nodePassword,
   })
-  return `# Made by weir start --secure. Start with it again by: weir start --config ${join(path, 'server.properties')}
+  return `# Created by weir start --secure. To start a node with this file: weir start --config ${join(path, 'server.properties')}
 
-# Clients: TLS, and a log-in with a password. More users: kafka-configs --entity-type users (SCRAM).
+# Clients use TLS and authenticate with a password. Add SCRAM users with kafka-configs --entity-type users.
 listeners=SASL_SSL://${listen}
 sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512
 listener.name.sasl_ssl.plain.sasl.jaas.config=${escaped(jaas)}
 
-# What users may do: '${user}' and the nodes everything, others what ACLs allow (kafka-acls).
+# The user '${user}' and the nodes are super users. Other users need ACLs (weir acls add).
 authorizer.class.name=weir.authorizer
 super.users=User:${user};User:${NODE_USER};User:CN=${NODE_USER},O=Weir
 
-# Other nodes: TLS, where both sides show a certificate of this authority.
+# Controllers use mutual TLS, with certificates from the same certificate authority.
 listener.security.protocol.map=SASL_SSL:SASL_SSL,CONTROLLER:SSL
 listener.name.controller.ssl.client.auth=required
 security.inter.broker.protocol=SASL_SSL
 sasl.mechanism.inter.broker.protocol=PLAIN
 
-# The key of this node, its certificate, and whom it trusts. A renewed file is taken without a restart.
+# The key store and trust store of this node. Renewed files are loaded without a restart.
 ssl.keystore.location=${escaped(join(path, 'node.pem'))}
 ssl.truststore.location=${escaped(join(path, 'ca.pem'))}
 `

@@ -60,7 +60,7 @@ t.test('half of an authority is told, and no other one made in its place', t => 
   const path = mkdtempSync(join(tmpdir(), 'weir-secure-'))
   t.teardown(() => rmSync(path, { recursive: true, force: true }))
   writeFileSync(join(path, 'ca.key'), 'copied')
-  t.throws(() => openSecureFolder(path, PLACES), { message: /only ca\.key is there/ })
+  t.throws(() => openSecureFolder(path, PLACES), { message: /only ca\.key exists/ })
   t.equal(readFileSync(join(path, 'ca.key'), 'utf8'), 'copied')
   t.end()
 })

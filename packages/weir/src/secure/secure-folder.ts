@@ -134,7 +134,9 @@ function fill(path: string, places: SecurePlaces): void {
   const [host] = splitAddress(listen)
   const halves = ['ca.pem', 'ca.key'].filter(name => existsSync(join(path, name)))
   if (halves.length === 1) {
-    throw new Error(`an authority is ca.pem and ca.key, and only ${halves[0]} is there`)
+    throw new Error(
+      `a certificate authority needs both ca.pem and ca.key, but only ${halves[0]} exists`,
+    )
   }
   const authority = readAuthority(path) ?? makeAuthority(path)
   const password = passwordOf(authority, USER)
@@ -184,13 +186,7 @@ function renew(path: string, listens: readonly string[]): boolean {
 /** Tells what was made, and how each kind of client uses it. */
 export function madeText({ path, clientFile, user }: SecureFolder): string {
   const folder = dirname(clientFile)
-  return `Made in ${path}: an authority, the key of this node, the user '${user}' and files for clients.
-  Java, weir   --command-config ${clientFile}
-  librdkafka   kcat -F ${join(folder, 'librdkafka.conf')} -L
-  kafkajs      node ${join(folder, 'kafkajs.mjs')}
-  Python       python3 ${join(folder, 'client.py')}
-Keep the folder secret.
-`
+  return `Created a certificate authority, a key for this node, the user '${user}' and client files in ${path}.\n  Java, weir   --command-config ${clientFile}\n  librdkafka   kcat -F ${join(folder, 'librdkafka.conf')} -L\n  kafkajs      node ${join(folder, 'kafkajs.mjs')}\n  Python       python3 ${join(folder, 'client.py')}\nKeep the folder secret.\n`
 }
 
 /**

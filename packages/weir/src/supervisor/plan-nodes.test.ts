@@ -48,7 +48,7 @@ t.test('on every address: clients from everywhere, controllers among themselves'
 
 t.test('what cannot go for several nodes is a sentence', t => {
   const cases: readonly (readonly [string[], RegExp])[] = [
-    [['advertised.listeners=PLAINTEXT://h:1'], /advertised\.listeners is one address/],
+    [['advertised.listeners=PLAINTEXT://h:1'], /advertised\.listeners cannot be used with --brokers/],
     [['listeners=A://h:9092,B://h:9093'], /nodes 1 and 2 would both listen on port 9093/],
     [['listeners=A://h:65535'], /port 65536 of the last node is above 65535/],
   ]
@@ -73,7 +73,7 @@ t.test(
     const port = typeof address === 'object' ? (address?.port ?? 0) : 0
     const refused = settlePorts(plan(2, `listeners=PLAINTEXT://127.0.0.1:${port}`))
     const expected = new RegExp(
-      `127\\.0\\.0\\.1:${port} is in use by another program, and 2 nodes take the ports ${port}-${port + 1}`,
+      `127\\.0\\.0\\.1:${port} is in use by another program, and 2 nodes need the ports ${port}-${port + 1}`,
     )
     await t.rejects(refused, OperatorError)
     await t.rejects(refused, { message: expected })

@@ -29,7 +29,7 @@ export interface PlannedNode {
 export function planNodes(settings: BrokerSettings, count: number): PlannedNode[] {
   if ((settings.get('advertised.listeners') ?? []).length > 0) {
     throw new OperatorError(
-      'advertised.listeners is one address, and --brokers starts several nodes: leave it out',
+      'advertised.listeners cannot be used with --brokers, because each node needs its own address: remove the setting',
     )
   }
   const { clients, controller } = nodeListeners(settings)
@@ -77,7 +77,9 @@ function countUp(listener: ListenerAddress, index: number): ListenerAddress {
   if (listener.port === 0) return listener
   const port = listener.port + index
   if (port > MAX_PORT) {
-    throw new OperatorError(`port ${port} of the last node is above ${MAX_PORT}: begin lower`)
+    throw new OperatorError(
+      `port ${port} of the last node is above ${MAX_PORT}: choose a lower first port`,
+    )
   }
   return { ...listener, port }
 }
@@ -97,7 +99,7 @@ function refuseSharedPorts(nodes: readonly PlannedNode[]): void {
       const owner = owners.get(port)
       if (owner !== undefined) {
         throw new OperatorError(
-          `nodes ${owner} and ${nodeId} would both listen on port ${port}: leave room between the ports`,
+          `nodes ${owner} and ${nodeId} would both listen on port ${port}: choose ports that are further apart`,
         )
       }
       owners.set(port, nodeId)

@@ -60,8 +60,7 @@ async function hold(listener: ListenerAddress, nodes: readonly PlannedNode[]): P
       throw new OperatorError(`cannot listen on ${where} (${code ?? String(error)})`, error)
     }
     throw new OperatorError(
-      `${where} is in use by another program, and ${nodes.length} nodes take the ports ${portsOf(nodes)}: ` +
-        'stop it or choose other ports with --listen HOST:PORT',
+      `${where} is in use by another program, and ${nodes.length} nodes need the ports ${portsOf(nodes)}: stop that program or choose other ports with --listen HOST:PORT`,
       error,
     )
   }

@@ -88,8 +88,8 @@ t.test(
     // Killing pid 0 would kill the process group of the tests.
     if (first === undefined) throw new Error('node 1 is ready and has written nothing')
     process.kill(first, 'SIGKILL')
-    await until('node 1 is back', () => pidsOf('a1').length === 2 && output().includes('is back'))
-    t.match(output(), /node 1 ended by SIGKILL: it is started again in 250 ms/)
+    await until('node 1 is back', () => pidsOf('a1').length === 2 && output().includes('is ready again'))
+    t.match(output(), /node 1 ended by SIGKILL: restarting it in 250 ms/)
     t.equal(output().match(/all ready/g)?.length, 1)
     const [second = 0] = pidsOf('a1').filter(pid => pid !== first)
     const [other = 0] = pidsOf('a2')
@@ -113,7 +113,7 @@ t.test('nodes stop by themselves when the supervisor is killed', async t => {
 t.test('a node that cannot start ends all of them', async t => {
   const { exit, output } = start('c1', 'broken')
   t.equal(await exit, 1)
-  t.match(output(), /node 2 did not start \(it ended with exit code 1\): all nodes are stopped/)
+  t.match(output(), /node 2 failed to start \(it ended with exit code 1\): stopping all nodes/)
   t.notOk(pidsOf('c1').some(isAlive))
 })
 

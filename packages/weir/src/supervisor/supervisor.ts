@@ -82,7 +82,7 @@ class Supervisor {
     if (this.#isEnding) return
     this.#waiting.delete(nodeId)
     if (this.#isAnnounced) {
-      this.#log.info(`node ${nodeId} is back`)
+      this.#log.info(`node ${nodeId} is ready again`)
     } else if (this.#waiting.size === 0) {
       this.#isAnnounced = true
       clearInterval(this.#tellWaiting)
@@ -92,19 +92,21 @@ class Supervisor {
 
   #onDeath(nodeId: number, how: string, restartMs: number): void {
     if (!this.#isAnnounced) {
-      this.#log.error(`node ${nodeId} did not start (it ended ${how}): all nodes are stopped`)
+      this.#log.error(`node ${nodeId} failed to start (it ended ${how}): stopping all nodes`)
       void this.#kill()
       return
     }
-    const when = restartMs === 0 ? 'at once' : `in ${restartMs} ms`
-    this.#log.warn(`node ${nodeId} ended ${how}: it is started again ${when}`)
+    const when = restartMs === 0 ? 'immediately' : `in ${restartMs} ms`
+    this.#log.warn(`node ${nodeId} ended ${how}: restarting it ${when}`)
   }
 
   /** Stops the nodes one after the other, so that each can hand over its partitions. */
   async #stop(signal: string): Promise<void> {
     this.#isEnding = true
     clearInterval(this.#tellWaiting)
-    this.#log.info(`stopping ${this.#nodes.length} nodes on ${signal}; once more ends them at once`)
+    this.#log.info(
+      `stopping ${this.#nodes.length} nodes on ${signal}; a second signal kills them immediately`,
+    )
     const confirmed = Promise.all(this.#nodes.map(node => node.announceClusterStop()))
     await Promise.race([confirmed, sleep(CONFIRM_MS)])
     const stopping: Promise<void>[] = []

@@ -57,7 +57,7 @@ export class ShareGroupStates {
     const unfinished = new Set<string>()
     await inParallel(partitions, async ({ topicId, partitionIndex, startOffset }) => {
       const state = { groupId, topicId, partition: partitionIndex, stateEpoch, startOffset }
-      const isDone = await this.#try('could not be initialised', () =>
+      const isDone = await this.#try('could not be initialized', () =>
         this.#states.initialize(state, STATE_TIMEOUT_MS),
       )
       if (isDone) done.push({ topicId, partitionIndex })
@@ -70,7 +70,7 @@ export class ShareGroupStates {
 
   /** Nobody makes the states that the group has asked for last: a heartbeat of the next seconds asks again. */
   async initializeSoon(groupId: string): Promise<void> {
-    await this.#try('could not be asked for again', async () => {
+    await this.#try('could not be requested again', async () => {
       await this.#groups.submit(
         groupId,
         (requestId, shard, nowMs) => shard.shares.initializeFailed(requestId, groupId, nowMs),
@@ -81,7 +81,7 @@ export class ShareGroupStates {
 
   /** False if the group could not be told, and does not know that the states are there. */
   async noteInitialized(groupId: string, partitions: readonly PartitionId[]): Promise<boolean> {
-    return await this.#try('could not be noted', async () => {
+    return await this.#try('could not be recorded', async () => {
       await this.#groups.submit(groupId, (requestId, shard) =>
         shard.shares.stateInitialized(requestId, groupId, partitions),
       )

@@ -193,7 +193,7 @@ export class ShareStates {
       if (result === undefined) {
         return new KafkaError(
           'UNKNOWN_SERVER_ERROR',
-          'the share coordinator left the partition out',
+          "the share coordinator's response omitted the partition",
         )
       }
       if (result.errorCode === 0) return result
@@ -216,7 +216,7 @@ export class ShareStates {
       // The topic is created when it is first needed.
       const found = await shards.find(text)
       if (found.kind === 'failed') {
-        throw new KafkaError(found.error, 'the share coordinator is not there yet')
+        throw new KafkaError(found.error, 'the share coordinator is not available yet')
       }
       leader = found.nodeId
     }

@@ -50,7 +50,7 @@ export async function handleStreamsGroupHeartbeat(
   )
   const failures = new Map([
     ...services.streamsTopics.request(allowed, pauseMs),
-    ...refused.map(({ name }) => [name, 'the client may not create it'] as const),
+    ...refused.map(({ name }) => [name, 'the client is not authorized to create it'] as const),
   ])
   return failures.size === 0 ? response : withFailures(response, failures)
 }

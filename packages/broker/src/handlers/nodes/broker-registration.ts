@@ -17,7 +17,7 @@ import type { ControlServices } from '../services.ts'
 /** For the operator of the controller; the broker's own is told when it gives up. */
 const SENTENCES: Partial<Record<ErrorName, string>> = {
   DUPLICATE_BROKER_REGISTRATION:
-    'refused the registration of a broker: another one with its id is alive or was until recently',
+    'refused the registration of a broker: another broker with its id is running or stopped only recently',
 }
 
 export async function handleBrokerRegistration(

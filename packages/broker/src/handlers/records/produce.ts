@@ -195,9 +195,9 @@ class ProduceOperation implements AckWaiter, Producer {
   }
 
   onValidationFailed(slot: number, error: Error): void {
-    this.#services.env.log.error('could not take a produced batch', { error })
+    this.#services.env.log.error('could not append a produced batch', { error })
     // A retriable error, never UNKNOWN_SERVER_ERROR (R18).
-    this.#fail(slot, 'KAFKA_STORAGE_ERROR', 'could not take the records')
+    this.#fail(slot, 'KAFKA_STORAGE_ERROR', 'could not append the records')
   }
 
   #produce(slot: number, topic: ProducedTopic, asked: ProducedPartition): void {

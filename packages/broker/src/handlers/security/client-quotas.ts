@@ -67,7 +67,9 @@ function checkComponents(components: Components): void {
     }
     if (matchType < EXACT || matchType > ANY_NAME) throw invalid(`Unknown match type ${matchType}`)
     if ((matchType === EXACT) !== (match !== null)) {
-      throw invalid('A match string goes with an exact match, and with no other.')
+      throw invalid(
+        'A match string is required for an exact match, and not allowed for other match types.',
+      )
     }
   }
   if (types.has('ip') && types.size > 1) {

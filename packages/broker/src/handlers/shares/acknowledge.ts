@@ -39,7 +39,7 @@ export function renewProblem(topics: readonly AskedTopic[], isRenewAck: boolean)
       acknowledgementBatches.some(each => each.acknowledgeTypes.includes(RENEW)),
     ),
   )
-  return renews ? 'A renewal of locks has to set isRenewAck.' : null
+  return renews ? 'A lock renewal must set isRenewAck.' : null
 }
 
 export interface Acknowledged {

@@ -51,7 +51,7 @@ function requestProblem(request: ShareFetchRequest): string | null {
   }
   const { maxBytes, minBytes, maxRecords, maxWaitMs } = request
   const asksForRecords = maxBytes > 0 || minBytes > 0 || maxRecords > 0 || maxWaitMs > 0
-  if (isRenewAck && asksForRecords) return 'A renewal of locks cannot ask for records.'
+  if (isRenewAck && asksForRecords) return 'A lock renewal cannot fetch records.'
   return renewProblem(topics, isRenewAck)
 }
 

@@ -191,9 +191,12 @@ const SCOPES: ReadonlyMap<number, 'broker' | 'topic' | 'group'> = new Map([
 function warnOf({ env }: ControlServices, change: ConfigChange): void {
   const { resourceType, resourceName, operations } = change
   if (resourceType === CONFIG_RESOURCE.clientMetrics) {
-    env.log.warn('a client metrics subscription has no effect: clients cannot push metrics yet', {
-      name: resourceName,
-    })
+    env.log.warn(
+      'a client metrics subscription has no effect: Weir does not support client telemetry',
+      {
+        name: resourceName,
+      },
+    )
   }
   const scope = SCOPES.get(resourceType)
   if (scope === undefined) return

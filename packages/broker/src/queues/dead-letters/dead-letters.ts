@@ -48,7 +48,7 @@ export class DeadLetterSender {
     }
     const fresh = [{ letters, onDone }]
     this.#queues.set(share, fresh)
-    this.#env.log.background(this.#run(share, fresh), 'dead letters')
+    this.#env.log.background(this.#run(share, fresh), 'writing dead-letter records')
   }
 
   async #run(share: SharePartition, queue: Waiting[]): Promise<void> {
@@ -62,7 +62,7 @@ export class DeadLetterSender {
           continue
         }
         this.failedCount++
-        this.#throttle.warn('dead letters are set aside: their topic does not take them', {
+        this.#throttle.warn('postponing dead-letter records: their topic does not accept them', {
           groupId: share.key.groupId,
           deadLetterTopic: share.rules.deadLetterTopic,
           topic: share.partition.topic,

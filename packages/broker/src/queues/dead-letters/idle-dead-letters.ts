@@ -28,7 +28,10 @@ export class IdleDeadLetters {
 
   constructor(env: Env, parts: IdleDeadLettersParts) {
     this.#parts = parts
-    const options = { what: 'dead letters of idle groups', intervalMs: () => ROUND_INTERVAL_MS }
+    const options = {
+      what: 'writing dead-letter records of idle groups',
+      intervalMs: () => ROUND_INTERVAL_MS,
+    }
     this.rounds = new Rounds(env, options, () => this.#look())
   }
 

@@ -46,7 +46,10 @@ export class EndOffsets {
     })
     const found = response.topics[0]?.partitions[0]
     if (found === undefined || found.errorCode !== 0) {
-      throw new KafkaError(errorName(found?.errorCode ?? -1), 'the end of a partition is not known')
+      throw new KafkaError(
+        errorName(found?.errorCode ?? -1),
+        'the end offset of a partition is unknown',
+      )
     }
     return found.offset
   }

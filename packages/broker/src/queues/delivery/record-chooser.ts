@@ -67,7 +67,7 @@ export class RecordChooser {
     const nowMs = this.#env.clock.monotonicMs()
     if (nowMs - this.#warnedMs < WARN_INTERVAL_MS) return
     this.#warnedMs = nowMs
-    this.#env.log.warn('a share group looks at no more records until some are settled', {
+    this.#env.log.warn('a share group reads no further records until some are settled', {
       groupId,
       topic: partition.topic,
       partitionIndex: partition.partitionIndex,
@@ -153,7 +153,7 @@ export class RecordChooser {
       if (!(error instanceof RecordsError)) throw error
       const { partition, groupId, deliveries } = this.#parts
       const { firstOffset, lastOffset } = span
-      this.#env.log.error('a share group rejects records that are damaged', {
+      this.#env.log.error('a share group is rejecting damaged records', {
         groupId,
         topic: partition.topic,
         partitionIndex: partition.partitionIndex,

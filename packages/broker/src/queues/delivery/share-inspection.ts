@@ -102,7 +102,7 @@ export class ShareInspection {
   async tenants(maxCount: number, name: string | null): Promise<TenantCount[]> {
     const { choice } = this.#deliveries
     if (choice === null || choice.rules.tenant.kind === 'none') {
-      throw invalid('the group has no weir.share.fair.by, which tells tenants apart')
+      throw invalid('the group has no tenants, because weir.share.fair.by is not set')
     }
     const wanted = name === null ? null : hashOf(Buffer.from(name))
     const counts = [...choice.tenants()]
@@ -123,7 +123,7 @@ export class ShareInspection {
   async matching({ tenant, key }: PurgeFilter): Promise<number[]> {
     const { choice } = this.#deliveries
     if (tenant !== null && (choice?.rules.tenant.kind ?? 'none') === 'none') {
-      throw invalid('the group has no weir.share.fair.by, which tells tenants apart')
+      throw invalid('the group has no tenants, because weir.share.fair.by is not set')
     }
     const offsets: number[] = []
     for await (const seen of this.#seen(this.#deliveries.firstOpenOffset)) {

@@ -237,7 +237,7 @@ export class SharePartition {
     const result = this.#result(requestId)
     this.#settle()
     const error = await result
-    if (error !== null) throw new KafkaError(error, 'the records could not be given up')
+    if (error !== null) throw new KafkaError(error, 'the records could not be purged')
     return count
   }
 

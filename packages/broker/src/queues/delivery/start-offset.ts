@@ -25,7 +25,7 @@ export async function initialOffset(
   const { log } = partition
   if (offsetReset === 'earliest') return log.logStartOffset
   if (!partition.knowsEndOffset) {
-    throw new KafkaError('OFFSET_NOT_AVAILABLE', 'the end of the partition is not known yet')
+    throw new KafkaError('OFFSET_NOT_AVAILABLE', 'the end offset of the partition is not known yet')
   }
   const endOffset = partition.endOffsetOf(view)
   if (!offsetReset.startsWith(BY_DURATION)) return endOffset

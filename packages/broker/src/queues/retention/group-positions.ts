@@ -51,10 +51,13 @@ export class GroupPositions {
       return new Map(committed.map(each => [partitionKey(each), each.offset]))
     } catch (error) {
       if (!(error instanceof KafkaError || error instanceof ClientError)) throw error
-      this.#env.log.warn('records are kept: a group that has to consume them cannot be asked', {
-        groupId,
-        reason: errorMessage(error),
-      })
+      this.#env.log.warn(
+        'retaining records: the position of a group that must consume them is unavailable',
+        {
+          groupId,
+          reason: errorMessage(error),
+        },
+      )
       return null
     }
   }

@@ -121,7 +121,7 @@ export class BatchSender {
           this.hasGaps = true
           return true
         }
-        this.#env.log.warn('a scheduled batch was not taken, sending it again', about)
+        this.#env.log.warn('a scheduled batch was not accepted: sending it again', about)
         await this.#env.clock.sleep(pauseMs)
       }
     }

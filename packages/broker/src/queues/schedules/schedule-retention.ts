@@ -29,13 +29,16 @@ export class ScheduleRetention {
   /** The record, or the batch that begins there, is never moved. */
   refuse(offset: number, reason: string): void {
     this.refused = withRefused(this.refused, offset, this.#env.clock.nowMs())
-    this.#env.log.error('a scheduled record is not moved, and stays where it is for a week', {
-      topic: this.#partition.topic,
-      partitionIndex: this.#partition.partitionIndex,
-      offset,
-      target: this.#target().topic,
-      reason,
-    })
+    this.#env.log.error(
+      'a scheduled record cannot be delivered, and stays in its topic for a week',
+      {
+        topic: this.#partition.topic,
+        partitionIndex: this.#partition.partitionIndex,
+        offset,
+        target: this.#target().topic,
+        reason,
+      },
+    )
   }
 
   /** Deletes records that were delivered: those below `neededOffset`. */

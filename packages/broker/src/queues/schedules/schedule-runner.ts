@@ -134,7 +134,7 @@ export class ScheduleRunner {
         )
         if (!isExpected) throw error
         if (this.isClosed) return
-        this.#env.log.warn('scheduled records cannot be moved, trying again', {
+        this.#env.log.warn('scheduled records cannot be delivered: trying again', {
           topic: this.partition.topic,
           partitionIndex: this.partition.partitionIndex,
           target: this.#parts.target().topic,

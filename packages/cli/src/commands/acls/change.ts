@@ -13,19 +13,27 @@ import {
 } from '../../values/acl-words.ts'
 
 const positionals = {
-  user: { type: 'string', demandOption: true, describe: "A user, or '*' for everybody" },
-  operations: { type: 'string', demandOption: true, describe: 'read,write,... or all' },
+  user: { type: 'string', demandOption: true, describe: "A user name, or '*' for all users" },
+  operations: {
+    type: 'string',
+    demandOption: true,
+    describe: 'Comma-separated operations, such as read,write, or all',
+  },
   resource: {
     type: 'string',
     demandOption: true,
-    describe: "cluster, topic/orders, 'group/billing-*' for all names that begin so",
+    describe: "The resource: cluster, topic/orders, or 'group/billing-*' for a prefix",
   },
 } as const
 
 const options = {
   ...bootstrapOption,
-  deny: { type: 'boolean', default: false, describe: 'An ACL that denies, whatever others allow' },
-  from: { type: 'string', describe: 'Only from this address', requiresArg: true },
+  deny: {
+    type: 'boolean',
+    default: false,
+    describe: 'Make it a deny ACL, which overrides allow ACLs',
+  },
+  from: { type: 'string', describe: 'Apply only to clients at this IP address', requiresArg: true },
 } as const
 
 interface ChangeArguments {
@@ -56,8 +64,11 @@ export const addAclCommand = defineCommand({
   positionals,
   options,
   examples: [
-    ['$0 acls add alice read,write topic/orders', 'she may consume from it and produce to it'],
-    ["$0 acls add billing read 'group/billing-*'", 'every group whose name begins so'],
+    [
+      '$0 acls add alice read,write topic/orders',
+      'let alice consume from the topic and produce to it',
+    ],
+    ["$0 acls add billing read 'group/billing-*'", 'allow all groups with this prefix'],
   ],
   completePositional: ['none'],
   async run({ io }, args) {
@@ -73,13 +84,15 @@ export const addAclCommand = defineCommand({
 export const removeAclCommand = defineCommand({
   positionals,
   options,
-  examples: [['$0 acls remove alice write topic/orders', 'the same words that added it']],
+  examples: [
+    ['$0 acls remove alice write topic/orders', 'remove an ACL with the arguments that added it'],
+  ],
   completePositional: ['none'],
   async run({ io }, args) {
     return await withCluster(io, args, async cluster => {
       const removed = await deleteAcls(cluster, aclsOf(args))
       if (removed.length === 0) {
-        throw new CommandError("there is no such ACL: 'weir acls list' shows what there is")
+        throw new CommandError("no such ACL exists: 'weir acls list' shows the existing ACLs")
       }
       for (const acl of removed) void io.stdout.write(`Removed: ${sentenceOf(acl)}\n`)
       return 0

@@ -9,16 +9,19 @@ import { operationWord, parsePattern, parsePrincipal, patternWord } from '../../
 
 export const listAclsCommand = defineCommand({
   positionals: {
-    resource: { type: 'string', describe: 'Only the ACLs for a resource: topic/orders, cluster' },
+    resource: {
+      type: 'string',
+      describe: 'Show only the ACLs of this resource, such as topic/orders or cluster',
+    },
   },
   options: {
     ...bootstrapOption,
     ...jsonOption,
-    user: { type: 'string', describe: 'Only the ACLs of this user', requiresArg: true },
+    user: { type: 'string', describe: 'Show only the ACLs of this user', requiresArg: true },
   },
   examples: [
-    ['$0 acls list topic/orders', 'the ACLs that count for a topic, wildcards included'],
-    ['$0 acls list --user alice', 'those of a user'],
+    ['$0 acls list topic/orders', 'list the ACLs that apply to a topic, including wildcards'],
+    ['$0 acls list --user alice', 'list the ACLs of a user'],
   ],
   completePositional: ['none'],
   async run({ io }, args) {
@@ -46,7 +49,7 @@ export const listAclsCommand = defineCommand({
             { title: 'USER', cell: acl => acl.principal },
             { title: 'PERMISSION', cell: acl => acl.permission.toLowerCase() },
             { title: 'OPERATION', cell: acl => operationWord(acl.operation) },
-            { title: 'FROM', cell: acl => (acl.host === '*' ? 'anywhere' : acl.host) },
+            { title: 'HOST', cell: acl => (acl.host === '*' ? 'anywhere' : acl.host) },
           ],
           acls,
         ),

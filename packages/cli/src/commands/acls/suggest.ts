@@ -12,16 +12,27 @@ const ALSO_DESCRIBES = new Set(['READ', 'WRITE', 'DELETE', 'ALTER'])
 
 export const suggestAclsCommand = defineCommand({
   positionals: {
-    user: { type: 'string', demandOption: true, describe: 'A user who has sent requests lately' },
+    user: {
+      type: 'string',
+      demandOption: true,
+      describe: 'A user that has sent requests recently',
+    },
   },
   options: {
     ...bootstrapOption,
     ...jsonOption,
-    missing: { type: 'boolean', default: false, describe: 'Only what was refused' },
+    missing: {
+      type: 'boolean',
+      default: false,
+      describe: 'Show only the ACLs for denied requests',
+    },
   },
   examples: [
-    ['$0 acls suggest billing', 'run the application as a super user once, then ask'],
-    ['$0 acls suggest billing --missing', 'what it lacks'],
+    [
+      '$0 acls suggest billing',
+      'list the ACLs it needs, after running the application once as a super user',
+    ],
+    ['$0 acls suggest billing --missing', 'list only the missing ACLs'],
   ],
   completePositional: ['none'],
   async run({ io }, args) {
@@ -34,8 +45,8 @@ export const suggestAclsCommand = defineCommand({
         return 0
       }
       if (wanted.length === 0) {
-        const what = args.missing ? 'was refused nothing' : 'has asked for nothing'
-        throw new CommandError(`${principal} ${what} lately, as far as the brokers remember`)
+        const what = args.missing ? 'has had no request denied' : 'has sent no requests'
+        throw new CommandError(`${principal} ${what} in the brokers' recent history`)
       }
       const byResource = new Map<string, Set<string>>()
       for (const need of wanted) {

@@ -15,8 +15,16 @@ import {
 export const whyAclCommand = defineCommand({
   positionals: {
     user: { type: 'string', demandOption: true, describe: 'A user' },
-    operation: { type: 'string', demandOption: true, describe: 'read, write, describe, ...' },
-    resource: { type: 'string', demandOption: true, describe: 'topic/orders, group/x, cluster' },
+    operation: {
+      type: 'string',
+      demandOption: true,
+      describe: 'An operation, such as read, write or describe',
+    },
+    resource: {
+      type: 'string',
+      demandOption: true,
+      describe: 'A resource, such as topic/orders, group/billing or cluster',
+    },
   },
   options: {
     ...bootstrapOption,
@@ -24,18 +32,23 @@ export const whyAclCommand = defineCommand({
     from: {
       type: 'string',
       default: '127.0.0.1',
-      describe: 'The address that the user comes from',
+      describe: 'The IP address that the user connects from',
       requiresArg: true,
     },
   },
-  examples: [['$0 acls why alice write topic/orders', 'may she, and which rule says so']],
-  epilogue: 'Exit code 0: allowed; 1: refused.',
+  examples: [
+    [
+      '$0 acls why alice write topic/orders',
+      'show whether alice may write, and which rule decides',
+    ],
+  ],
+  epilogue: 'The exit code is 0 if the operation is allowed, and 1 if it is denied.',
   completePositional: ['none'],
   async run({ io }, args) {
     const { resourceType, name, patternType } = parsePattern(args.resource)
     const [operation, ...more] = parseOperations(args.operation)
     if (patternType === 'PREFIXED' || operation === undefined || more.length > 0) {
-      throw new UsageError('ask about one operation and one name')
+      throw new UsageError('give exactly one operation and one resource name')
     }
     return await withCluster(io, args, async cluster => {
       const principal = parsePrincipal(args.user)

@@ -25,7 +25,7 @@ interface DescribedNode {
 export const describeClusterCommand = defineCommand({
   positionals: {},
   options: { ...bootstrapOption, ...jsonOption },
-  examples: [['$0 cluster describe', 'who is in the cluster, and what each does']],
+  examples: [['$0 cluster describe', 'list the nodes with their roles']],
   async run({ io }, args) {
     return await withCluster(io, args, async cluster => {
       const { clusterId, controllerId, brokers } = await describeCluster(cluster)
@@ -42,7 +42,7 @@ export const describeClusterCommand = defineCommand({
       void io.stdout.write(
         renderFields(io.stdout, [
           { name: 'Cluster', value: clusterId },
-          { name: 'Controller', value: activeId < 0 ? 'none that answers' : `node ${activeId}` },
+          { name: 'Controller', value: activeId < 0 ? 'none is responding' : `node ${activeId}` },
           { name: 'Brokers', value: brokersLine(nodes) },
         ]),
       )

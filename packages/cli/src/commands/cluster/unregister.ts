@@ -16,15 +16,17 @@ import { leaderlessText } from '../../reassign/leaderless.ts'
 
 export const unregisterBrokerCommand = defineCommand({
   positionals: {
-    broker: { type: 'string', demandOption: true, describe: 'Id of the broker' },
+    broker: { type: 'string', demandOption: true, describe: 'The id of the broker' },
   },
   options: { ...bootstrapOption, ...jsonOption, ...yesOption },
-  examples: [['$0 cluster unregister 4', 'after its replicas were moved and it was stopped']],
+  examples: [
+    ['$0 cluster unregister 4', 'unregister broker 4 after moving its replicas and stopping it'],
+  ],
   epilogue:
-    "Move its replicas first ('weir reassign move'); a replica that stays behind on a forgotten broker keeps its partition under-replicated.",
+    "Move the broker's replicas first with 'weir reassign move'. A replica on an unregistered broker leaves its partition under-replicated.",
   async run({ io }, args) {
     if (!/^\d{1,9}$/.test(args.broker)) {
-      throw new UsageError(`brokers have numbers, not '${args.broker}'`)
+      throw new UsageError(`a broker id must be a number, not '${args.broker}'`)
     }
     const brokerId = Number(args.broker)
     return await withCluster(io, args, async cluster => {
@@ -51,13 +53,13 @@ export const unregisterBrokerCommand = defineCommand({
       }
       if (!args.yes) {
         await confirm(io, {
-          warning: `This takes broker ${brokerId} out of the cluster.`,
+          warning: `This removes broker ${brokerId} from the cluster.`,
           expected: String(brokerId),
         })
       }
       await unregisterBroker(cluster, brokerId)
       if (args.json) printJson(io, { brokerId })
-      else void io.stdout.write(`Broker ${brokerId} is forgotten\n`)
+      else void io.stdout.write(`Unregistered broker ${brokerId}\n`)
       return 0
     })
   },
@@ -78,9 +80,7 @@ async function leftBehind(
   const topics = [...new Set(remaining.map(({ topic }) => topic))]
   if (topics.length > 0) {
     const move = `weir reassign move ${topics.join(' ')} --to ${otherIds.join()} --execute`
-    notes.push(
-      `Broker ${brokerId} still has replicas, which will be missing: '${move}' moves them.`,
-    )
+    notes.push(`Broker ${brokerId} still has replicas. Move them with '${move}'.`)
     await cluster.retry(() => cluster.refreshMetadata(topics))
     notes.push(...leaderlessText(cluster, remaining).split('\n').filter(Boolean))
   }
@@ -88,7 +88,7 @@ async function leftBehind(
   const { replicas } = await describeQuorum(cluster).catch(() => ({ replicas: [] }))
   if (replicas.some(({ nodeId, role }) => nodeId === brokerId && role !== 'observer')) {
     notes.push(
-      `Node ${brokerId} still votes, and is missed there: 'weir quorum remove ${brokerId}'.`,
+      `Node ${brokerId} is still a voter. Remove it with 'weir quorum remove ${brokerId}'.`,
     )
   }
   return notes

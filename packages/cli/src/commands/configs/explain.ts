@@ -16,10 +16,10 @@ interface Explained {
 
 export const explainConfigCommand = defineCommand({
   positionals: {
-    name: { type: 'string', demandOption: true, describe: 'Name of a setting' },
+    name: { type: 'string', demandOption: true, describe: 'The name of a setting' },
   },
   options: { ...jsonOption },
-  examples: [['$0 configs explain retention.ms', 'what it means, its default and its range']],
+  examples: [['$0 configs explain retention.ms', 'show its meaning, default and valid values']],
   completePositional: ['settings'],
   async run({ io }, args) {
     const all = settingRows()
@@ -79,16 +79,17 @@ function fieldsOf(scope: Explained['scope'], row: SettingRow): Field[] {
     { name: 'Type', value: `${row.type}${unit}` },
     { name: 'Default', value: row.defaultText },
   ]
-  if (row.kafkaDefault !== undefined) fields.push({ name: 'Kafka has', value: row.kafkaDefault })
+  if (row.kafkaDefault !== undefined)
+    fields.push({ name: "Kafka's default", value: row.kafkaDefault })
   const range = rangeOf(row)
   if (range !== null) fields.push({ name: 'Valid', value: range })
   if (scope === 'topic' && row.brokerKeys !== undefined) {
     fields.push({ name: 'Broker default', value: row.brokerKeys.join(', ') })
   }
   if (scope === 'broker')
-    fields.push({ name: 'Changes', value: UPDATES.get(row.update) ?? row.update })
+    fields.push({ name: 'Can change', value: UPDATES.get(row.update) ?? row.update })
   if (row.support !== 'supported') {
-    fields.push({ name: 'Here', value: `${row.support}: ${row.reason ?? ''}` })
+    fields.push({ name: 'In Weir', value: `${row.support}: ${row.reason ?? ''}` })
   }
   return fields
 }
@@ -99,9 +100,9 @@ function updateOf(scope: Explained['scope'], row: SettingRow): string {
 }
 
 const UPDATES: ReadonlyMap<string, string> = new Map([
-  ['read-only', 'with a restart'],
-  ['per-broker', "at once, for one broker ('weir configs set broker/ID')"],
-  ['cluster-wide', "at once, for all brokers ('weir configs set broker')"],
+  ['read-only', 'only with a restart'],
+  ['per-broker', "at runtime, for one broker ('weir configs set broker/ID')"],
+  ['cluster-wide', "at runtime, for all brokers ('weir configs set broker')"],
 ])
 
 function rangeOf(row: SettingRow): string | null {

@@ -15,25 +15,30 @@ export const getConfigsCommand = defineCommand({
     resource: {
       type: 'string',
       demandOption: true,
-      describe: 'topic/NAME, broker/ID, broker (the default of all) or group/NAME',
+      describe: 'topic/NAME, broker/ID, broker (the cluster-wide default) or group/NAME',
     },
     names: {
       type: 'string',
       array: true,
       default: [] as string[],
       defaultDescription: 'none',
-      describe: 'Only these settings',
+      describe: 'Show only these settings',
     },
   },
   options: {
     ...bootstrapOption,
     ...jsonOption,
-    all: { alias: 'a', type: 'boolean', default: false, describe: 'Those at their defaults, too' },
+    all: {
+      alias: 'a',
+      type: 'boolean',
+      default: false,
+      describe: 'Include settings that have their default value',
+    },
   },
   examples: [
-    ['$0 configs get topic/orders', 'what differs from the defaults'],
-    ['$0 configs get topic/orders retention.ms', 'the value of one setting'],
-    ['$0 configs get broker/1 --all', 'all settings of a broker'],
+    ['$0 configs get topic/orders', 'show the settings that differ from the defaults'],
+    ['$0 configs get topic/orders retention.ms', 'show the value of one setting'],
+    ['$0 configs get broker/1 --all', 'show all settings of a broker'],
   ],
   completePositional: ['resources', 'settings'],
   async run({ io }, args) {
@@ -93,7 +98,7 @@ async function refuseUnset(
   if (brokerRow(absent) === undefined) return
   throw new CommandError(
     broker === ''
-      ? `${absent} is not set for all brokers: 'weir configs get broker/ID ${absent}' tells what one has`
+      ? `${absent} has no cluster-wide default: 'weir configs get broker/ID ${absent}' shows the value of one broker`
       : `${absent} is not set for broker ${broker}`,
   )
 }

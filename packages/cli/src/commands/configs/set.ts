@@ -13,18 +13,22 @@ export const setConfigsCommand = defineCommand({
     resource: {
       type: 'string',
       demandOption: true,
-      describe: 'topic/NAME, broker/ID, broker (the default of all) or group/NAME',
+      describe: 'topic/NAME, broker/ID, broker (the cluster-wide default) or group/NAME',
     },
     settings: { type: 'string', array: true, demandOption: true, describe: 'NAME=VALUE ...' },
   },
   options: {
     ...bootstrapOption,
     ...jsonOption,
-    'dry-run': { type: 'boolean', default: false, describe: 'Only check whether it would work' },
+    'dry-run': {
+      type: 'boolean',
+      default: false,
+      describe: 'Validate the change without applying it',
+    },
   },
   examples: [
     ['$0 configs set topic/orders retention.ms=3600000', 'keep records for an hour'],
-    ['$0 configs set broker log.retention.ms=86400000', 'the default of all brokers'],
+    ['$0 configs set broker log.retention.ms=86400000', 'set the cluster-wide default'],
   ],
   completePositional: ['resources', 'settings'],
   async run({ io }, args) {

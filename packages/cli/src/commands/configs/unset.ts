@@ -12,12 +12,17 @@ export const unsetConfigsCommand = defineCommand({
     resource: {
       type: 'string',
       demandOption: true,
-      describe: 'topic/NAME, broker/ID, broker (the default of all) or group/NAME',
+      describe: 'topic/NAME, broker/ID, broker (the cluster-wide default) or group/NAME',
     },
-    names: { type: 'string', array: true, demandOption: true, describe: 'Names of settings' },
+    names: {
+      type: 'string',
+      array: true,
+      demandOption: true,
+      describe: 'The names of the settings',
+    },
   },
   options: { ...bootstrapOption, ...jsonOption },
-  examples: [['$0 configs unset topic/orders retention.ms', 'back to the default']],
+  examples: [['$0 configs unset topic/orders retention.ms', 'restore the default value']],
   completePositional: ['resources', 'settings'],
   async run({ io }, args) {
     const resource = parseConfigResource(args.resource)

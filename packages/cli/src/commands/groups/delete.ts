@@ -11,10 +11,10 @@ import { printJson } from '../../output/json.ts'
 
 export const deleteGroupsCommand = defineCommand({
   positionals: {
-    groups: { type: 'string', array: true, demandOption: true, describe: 'Names of groups' },
+    groups: { type: 'string', array: true, demandOption: true, describe: 'The group ids' },
   },
   options: { ...bootstrapOption, ...jsonOption, ...yesOption },
-  examples: [['$0 groups delete old-billing', 'asks for the name once more']],
+  examples: [['$0 groups delete old-billing', 'delete a group, after a confirmation']],
   completePositional: ['groups'],
   async run({ io }, args) {
     return await withCluster(io, args, async cluster => {
@@ -30,7 +30,7 @@ export const deleteGroupsCommand = defineCommand({
       if (!args.yes) {
         const what = args.groups.length === 1 ? `group '${first}'` : `${args.groups.length} groups`
         await confirm(io, {
-          warning: `This deletes ${what} with all committed offsets, for good.`,
+          warning: `This permanently deletes ${what}, including all committed offsets.`,
           expected: args.groups.length === 1 ? first : `delete ${args.groups.length} groups`,
         })
       }

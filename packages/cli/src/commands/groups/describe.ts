@@ -32,17 +32,25 @@ const MIN_INTERVAL_MS = 200
 
 export const describeGroupsCommand = defineCommand({
   positionals: {
-    groups: { type: 'string', array: true, demandOption: true, describe: 'Names of groups' },
+    groups: { type: 'string', array: true, demandOption: true, describe: 'The group ids' },
   },
   options: {
     ...bootstrapOption,
     ...jsonOption,
-    watch: { alias: 'w', type: 'boolean', default: false, describe: 'Show it again and again' },
-    interval: { type: 'string', default: '2s', describe: 'How often with --watch' },
+    watch: {
+      alias: 'w',
+      type: 'boolean',
+      default: false,
+      describe: 'Refresh the output until Ctrl-C',
+    },
+    interval: { type: 'string', default: '2s', describe: 'The refresh interval of --watch' },
   },
   examples: [
-    ['$0 groups describe billing', 'what is committed, and how far behind it is: records and time'],
-    ['$0 groups describe billing --watch', 'live, until Ctrl-C'],
+    [
+      '$0 groups describe billing',
+      'show the committed offsets, and the lag in records and in time',
+    ],
+    ['$0 groups describe billing --watch', 'refresh the output until Ctrl-C'],
   ],
   completePositional: ['groups'],
   async run({ io }, args) {
@@ -217,7 +225,7 @@ function renderReport(output: Output, { group, lag }: GroupReport): string {
       { title: 'COMMITTED', cell: row => row.committed, align: 'right' },
       { title: 'END', cell: row => row.endOffset, align: 'right' },
       { title: 'LAG', cell: row => row.lag, align: 'right' },
-      { title: 'TIME', cell: row => formatAge(row.lagMs), align: 'right' },
+      { title: 'TIME-LAG', cell: row => formatAge(row.lagMs), align: 'right' },
       { title: 'CLIENT', cell: row => row.member?.clientId },
       { title: 'HOST', cell: row => row.member?.clientHost.replace(/^\//, '') },
     ],
@@ -236,7 +244,7 @@ function renderShareGroup(output: Output, { group, lag }: GroupReport): string {
       { title: 'START', cell: row => row.committed, align: 'right' },
       { title: 'END', cell: row => row.endOffset, align: 'right' },
       { title: 'LAG', cell: row => row.lag, align: 'right' },
-      { title: 'TIME', cell: row => formatAge(row.lagMs), align: 'right' },
+      { title: 'TIME-LAG', cell: row => formatAge(row.lagMs), align: 'right' },
       { title: 'MEMBERS', cell: row => membersAt(group, row).length, align: 'right' },
     ],
     lag,

@@ -16,27 +16,28 @@ export const exportGroupsCommand = defineCommand({
       array: true,
       default: [] as string[],
       defaultDescription: 'none',
-      describe: 'Names of groups',
+      describe: 'The group ids',
     },
   },
   options: {
     ...bootstrapOption,
     ...jsonOption,
-    all: { type: 'boolean', default: false, describe: 'All groups of the cluster' },
+    all: { type: 'boolean', default: false, describe: 'Export all groups' },
     csv: {
       type: 'boolean',
       default: false,
       describe:
-        'Lines GROUP,TOPIC,PARTITION,OFFSET, as kafka-consumer-groups takes them. Not for spreadsheets, which run a name such as =1+1 as a formula',
+        'Print GROUP,TOPIC,PARTITION,OFFSET lines for kafka-consumer-groups. Do not open them in a spreadsheet, which runs a name such as =1+1 as a formula',
     },
   },
   examples: [
-    ['$0 groups export billing > billing.json', 'keep what it has committed'],
-    ['$0 groups export --all --csv > offsets.csv', 'of all groups, for kafka-consumer-groups'],
+    ['$0 groups export billing > billing.json', 'save the committed offsets of a group'],
+    ['$0 groups export --all --csv > offsets.csv', 'export all groups for kafka-consumer-groups'],
   ],
   completePositional: ['groups'],
   async run({ io }, args) {
-    if (args.all === args.groups.length > 0) throw new UsageError('name groups, or say --all')
+    if (args.all === args.groups.length > 0)
+      throw new UsageError('name at least one group, or pass --all')
     return await withCluster(io, args, async cluster => {
       const known = await listGroups(cluster)
       const shares = known.filter(({ type }) => type === 'share').map(({ groupId }) => groupId)
@@ -46,7 +47,7 @@ export const exportGroupsCommand = defineCommand({
       const [share] = names.filter(name => shares.includes(name))
       if (share !== undefined) {
         throw new CommandError(
-          `'${share}' is a share group, which commits no offsets: 'weir groups describe ${share}' shows where it is`,
+          `'${share}' is a share group and has no committed offsets: 'weir groups describe ${share}' shows its start offsets`,
         )
       }
       const groups: ExportedGroup[] = []
@@ -61,7 +62,7 @@ export const exportGroupsCommand = defineCommand({
       void io.stderr.write(`${counted(count, 'offset')} of ${counted(groups.length, 'group')}.\n`)
       if (args.all && shares.length > 0) {
         void io.stderr.write(
-          `Left out, since share groups commit none: ${sanitise(shares.join(' '))}\n`,
+          `Skipped share groups, which have no committed offsets: ${sanitise(shares.join(' '))}\n`,
         )
       }
       return 0

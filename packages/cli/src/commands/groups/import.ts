@@ -34,7 +34,7 @@ export const importGroupsCommand = defineCommand({
     file: {
       type: 'string',
       demandOption: true,
-      describe: "What 'weir groups export' wrote, JSON or CSV; - for standard input",
+      describe: "A JSON or CSV file from 'weir groups export', or - for standard input",
     },
   },
   options: {
@@ -42,15 +42,15 @@ export const importGroupsCommand = defineCommand({
     ...jsonOption,
     group: {
       type: 'string',
-      describe: 'Commit for this group instead; the file has to have one only',
+      describe: 'Commit the offsets for this group instead; the file must contain only one group',
       requiresArg: true,
     },
     ...executeOption,
   },
   examples: [
-    ['$0 groups import billing.json', 'show what would be committed'],
-    ['$0 groups import billing.json --execute', 'do it'],
-    ['$0 groups import billing.json --group billing-2 --execute', 'for another group'],
+    ['$0 groups import billing.json', 'show the offsets that would be committed'],
+    ['$0 groups import billing.json --execute', 'commit them'],
+    ['$0 groups import billing.json --group billing-2 --execute', 'commit them for another group'],
   ],
   async run({ io }, args) {
     const groups = renamed(parseGroupFile(readText(args.file)), args.group)
@@ -88,7 +88,7 @@ function renamed(groups: readonly ExportedGroup[], name: string | undefined): Ex
   if (name === undefined) return [...groups]
   const [only, ...others] = groups
   if (only === undefined || others.length > 0) {
-    throw new UsageError(`--group needs a file of one group, this one has ${groups.length}`)
+    throw new UsageError(`--group needs a file with one group, but this file has ${groups.length}`)
   }
   return [{ ...only, group: name }]
 }
@@ -113,8 +113,8 @@ async function planOf(cluster: Cluster, { group, offsets }: ExportedGroup): Prom
     const startOffset = start?.value?.offset ?? 0
     const endOffset = end[index]?.value?.offset ?? 0
     let note = ''
-    if (offset < startOffset) note = `before the first record, ${startOffset}`
-    if (offset > endOffset) note = `beyond the end, ${endOffset}`
+    if (offset < startOffset) note = `before the log start offset, ${startOffset}`
+    if (offset > endOffset) note = `after the log end offset, ${endOffset}`
     const from = committed.get(partitionKey({ topic, partition })) ?? null
     return { group, topic, partition, from, to: offset, note }
   })

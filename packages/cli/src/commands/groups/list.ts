@@ -11,9 +11,9 @@ export const listGroupsCommand = defineCommand({
   options: {
     ...bootstrapOption,
     ...jsonOption,
-    names: { type: 'boolean', default: false, describe: 'Print only names, one a line' },
+    names: { type: 'boolean', default: false, describe: 'Print only the names, one per line' },
   },
-  examples: [['$0 groups list', 'all groups and their states']],
+  examples: [['$0 groups list', 'list all groups and their states']],
   async run({ io }, args) {
     return await withCluster(io, args, async cluster => {
       const groups = await listGroups(cluster)

@@ -10,10 +10,10 @@ import { renderTable } from '../../output/table.ts'
 
 export const groupMembersCommand = defineCommand({
   positionals: {
-    group: { type: 'string', demandOption: true, describe: 'Name of the group' },
+    group: { type: 'string', demandOption: true, describe: 'The group id' },
   },
   options: { ...bootstrapOption, ...jsonOption },
-  examples: [['$0 groups members billing', 'who is in it, and who reads which partitions']],
+  examples: [['$0 groups members billing', 'list the members and their assigned partitions']],
   completePositional: ['groups', 'none'],
   async run({ io }, args) {
     return await withCluster(io, args, async cluster => {
@@ -24,16 +24,14 @@ export const groupMembersCommand = defineCommand({
           group.members.map(member => ({ ...member, isReconciling: !isSettled(group, member) })),
         )
       } else if (group.members.length === 0) {
-        void io.stderr.write(
-          `Group '${args.group}' has no members now; its state is ${group.state}.\n`,
-        )
+        void io.stderr.write(`Group '${args.group}' has no members. Its state is ${group.state}.\n`)
       } else {
         void io.stdout.write(
           renderTable(
             io.stdout,
             [
               { title: 'MEMBER', cell: row => row.memberId },
-              { title: 'STATIC', cell: row => row.groupInstanceId },
+              { title: 'INSTANCE-ID', cell: row => row.groupInstanceId },
               { title: 'CLIENT', cell: row => row.clientId },
               { title: 'HOST', cell: row => row.clientHost.replace(/^\//, '') },
               ...(group.groupEpoch === null

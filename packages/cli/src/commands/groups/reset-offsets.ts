@@ -37,10 +37,11 @@ import { parseStart } from '../../values/read-range.ts'
 
 export const resetOffsetsCommand = defineCommand({
   positionals: {
-    group: { type: 'string', demandOption: true, describe: 'Name of the group' },
+    group: { type: 'string', demandOption: true, describe: 'The group id' },
     topics: {
       ...topicsPositional.topics,
-      describe: 'Topics, or TOPIC:PARTITIONS as in orders:0,3-5; without any: all it has committed',
+      describe:
+        'Topics, or TOPIC:PARTITIONS, such as orders:0,3-5; by default all topics with committed offsets',
     },
   },
   options: {
@@ -48,28 +49,37 @@ export const resetOffsetsCommand = defineCommand({
     ...jsonOption,
     to: {
       type: 'string',
-      describe: 'earliest, latest, current, an offset, a time, or a duration ago',
+      describe: 'The new position: earliest, latest, current, an offset, a time, or a duration ago',
       requiresArg: true,
     },
     shift: {
       type: 'number',
-      describe: 'Move by this many records, back if negative',
+      describe: 'Shift the offsets by this number; a negative number moves them back',
       conflicts: ['to', 'file'],
       requiresArg: true,
     },
     file: {
       type: 'string',
-      describe: 'A file of lines TOPIC,PARTITION,OFFSET',
+      describe: 'A file with TOPIC,PARTITION,OFFSET lines',
       conflicts: ['to', 'shift'],
       requiresArg: true,
     },
     ...executeOption,
   },
   examples: [
-    ['$0 groups reset-offsets billing orders --to earliest', 'show the plan: everything again'],
-    ['$0 groups reset-offsets billing orders --to earliest --execute', 'do it'],
-    ['$0 groups reset-offsets billing orders:0 --shift -100 --execute', 'the last hundred again'],
-    ['$0 groups reset-offsets billing --to 2h --execute', 'the last two hours of all its topics'],
+    [
+      '$0 groups reset-offsets billing orders --to earliest',
+      'preview a reset to the earliest offsets',
+    ],
+    ['$0 groups reset-offsets billing orders --to earliest --execute', 'commit them'],
+    [
+      '$0 groups reset-offsets billing orders:0 --shift -100 --execute',
+      'go back 100 records in each partition',
+    ],
+    [
+      '$0 groups reset-offsets billing --to 2h --execute',
+      'go back two hours in all topics of the group',
+    ],
   ],
   completePositional: ['groups', 'topics'],
   async run({ io }, args) {
@@ -86,7 +96,7 @@ export const resetOffsetsCommand = defineCommand({
       if (selections.length > 0) partitions = await selectedPartitions(cluster, selections)
       if (partitions.length === 0) {
         throw new CommandError(
-          `group '${args.group}' has committed nothing yet: name the topics to reset`,
+          `group '${args.group}' has no committed offsets: name the topics to reset`,
         )
       }
       partitions.sort(comparePartitions)
@@ -96,7 +106,7 @@ export const resetOffsetsCommand = defineCommand({
       else {
         void io.stdout.write(renderTable(io.stdout, COLUMNS, plan))
         const hint = args.execute
-          ? `Moved ${counted(plan.length, 'offset')}.\n`
+          ? `Reset ${counted(plan.length, 'offset')}.\n`
           : `${NOTHING_CHANGED}\n`
         void io.stderr.write(hint)
       }
@@ -126,7 +136,9 @@ function targetOf(args: {
     return { kind: 'file', offsets: parseOffsetCsv(readText(args.file)) }
   }
   if (args.to === undefined) {
-    throw new UsageError('say where to: --to earliest, --to latest, --shift -10 or --file PLAN')
+    throw new UsageError(
+      'give the new position: --to earliest, --to latest, --shift -10 or --file PLAN',
+    )
   }
   return args.to === 'current' ? { kind: 'current' } : parseStart(args.to)
 }

@@ -20,7 +20,7 @@ export const dumpLogCommand = defineCommand({
       type: 'string',
       array: true,
       demandOption: true,
-      describe: 'Files of a partition: segments, indexes, snapshots, checkpoints',
+      describe: 'Files of a partition: segments, indexes, snapshots or checkpoints',
     },
   },
   options: {
@@ -29,16 +29,16 @@ export const dumpLogCommand = defineCommand({
       alias: 'r',
       type: 'boolean',
       default: false,
-      describe: 'The records in the batches, too',
+      describe: 'Also print the records in each batch',
     },
     verify: { type: 'boolean', default: false, describe: 'Print only damage and a summary' },
-    from: { type: 'number', default: 0, describe: 'Begin at the batch with this offset' },
-    max: { alias: 'n', type: 'number', describe: 'End after this many batches or entries' },
+    from: { type: 'number', default: 0, describe: 'Start at the batch that contains this offset' },
+    max: { alias: 'n', type: 'number', describe: 'Stop after this many batches or entries' },
   },
   examples: [
-    ['$0 log dump data/orders-0/*.log', 'the batches of a partition'],
-    ['$0 log dump data/orders-0/00000000000000000000.log --records', 'with their records'],
-    ['$0 log dump data/orders-0/* --verify', 'is everything sound?'],
+    ['$0 log dump data/orders-0/*.log', 'print the batches of a partition'],
+    ['$0 log dump data/orders-0/00000000000000000000.log --records', 'print their records, too'],
+    ['$0 log dump data/orders-0/* --verify', 'check the files for damage'],
   ],
   async run({ io }, args) {
     let damageCount = 0
@@ -87,7 +87,10 @@ async function dumpFile(path: string, options: DumpOptions, sink: Sink): Promise
   } catch (error) {
     if (!(error instanceof DiskError)) throw error
     if (error.code === 'EISDIR') {
-      throw new CommandError(`${path} is a directory: name the files in it, as ${path}/*`, error)
+      throw new CommandError(
+        `${path} is a directory: name the files in it, such as ${path}/*`,
+        error,
+      )
     }
     const reason = error.code === 'ENOENT' ? 'there is no such file' : error.message
     throw new CommandError(`cannot read ${path}: ${reason}`, error)
@@ -125,7 +128,7 @@ async function dumpEntries(path: string, options: DumpOptions, sink: Sink): Prom
     const isThere = (await createClientEnv().disk.stat(path)) !== null
     throw new CommandError(
       isThere
-        ? `${path} is no file that 'weir log dump' knows: give it files of a partition, as data/orders-0/*`
+        ? `'weir log dump' does not recognize ${path}: give it the files of a partition, such as data/orders-0/*`
         : `cannot read ${path}: there is no such file`,
     )
   }

@@ -12,14 +12,18 @@ const MAX_PARTITIONS = 100_000
 
 export const createQueueCommand = defineCommand({
   positionals: {
-    name: { type: 'string', demandOption: true, describe: 'Name of the topic and of the group' },
+    name: {
+      type: 'string',
+      demandOption: true,
+      describe: 'The name of the topic and of the share group',
+    },
   },
   options: {
     ...bootstrapOption,
     partitions: {
       alias: 'p',
       type: 'number',
-      describe: 'How many partitions the topic gets',
+      describe: 'The number of partitions of the topic',
       defaultDescription: "the cluster's num.partitions",
     },
     config: {
@@ -28,15 +32,18 @@ export const createQueueCommand = defineCommand({
       array: true,
       default: [] as string[],
       defaultDescription: 'none',
-      describe: 'A setting of the group, NAME=VALUE (repeatable)',
+      describe: 'A group setting, as NAME=VALUE (repeatable)',
       nargs: 1,
     },
   },
   examples: [
-    ['$0 queues create mails', 'topic mails, group mails, dead letters in dlq.mails'],
+    [
+      '$0 queues create mails',
+      'create the topic mails, the group mails and the dead-letter topic dlq.mails',
+    ],
     [
       '$0 queues create payments -c weir.share.retry.backoff.ms=1000 -c weir.share.order=key',
-      'with a back-off, and in order by key',
+      'create a queue with a retry backoff and ordering by key',
     ],
   ],
   completePositional: ['none'],
@@ -68,10 +75,10 @@ export const createQueueCommand = defineCommand({
       const isThere = outcomes.filter(each => each.error?.errorName === 'TOPIC_ALREADY_EXISTS')
       throwFirst(outcomes.filter(each => !isThere.includes(each)))
       void io.stdout.write(
-        `Queue ${name}: topic ${name}, group ${name}, dead letters ${deadLetters}\n`,
+        `Queue ${name}: topic ${name}, group ${name}, dead-letter topic ${deadLetters}\n`,
       )
       for (const { name: topic } of isThere) {
-        void io.stderr.write(`Topic ${topic} was there before, and stays as it is.\n`)
+        void io.stderr.write(`Topic ${topic} already exists and was not changed.\n`)
       }
       const off = (await featuresOff(cluster)).find(each => each.name === 'share.version')
       if (off !== undefined) void io.stderr.write(`Warning: ${off.problem}. ${off.advice}\n`)

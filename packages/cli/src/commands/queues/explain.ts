@@ -18,18 +18,39 @@ import { formatDurationMs, formatTimestamp } from '../../values/duration.ts'
 const STATES = ['waits', 'is held', 'accepted', 'on its way to the dead letters', 'given up']
 const MORE_STATES = ['is being settled', 'rests before the next delivery']
 
+const SETTLED = 'settled: the group is done with all before its start offset'
+
+/** The text for each state. The states themselves are part of the JSON output, and must not change. */
+const STATE_TEXTS = new Map([
+  ['waits', 'available'],
+  ['is held', 'acquired'],
+  ['on its way to the dead letters', 'being written to the dead-letter topic'],
+  ['given up', 'archived (it will not be delivered again)'],
+  ['is being settled', 'being settled'],
+  ['rests before the next delivery', 'in backoff before the next delivery'],
+  ['waits for its first delivery', 'waiting for its first delivery'],
+  [SETTLED, "settled (the offset is below the group's start offset)"],
+])
+
 export const explainQueueCommand = defineCommand({
   positionals: {
     topic: { type: 'string', demandOption: true, describe: 'A topic' },
-    partition: { type: 'string', demandOption: true, describe: 'Number of the partition' },
-    offset: { type: 'string', demandOption: true, describe: 'Offset of the record' },
+    partition: { type: 'string', demandOption: true, describe: 'The partition number' },
+    offset: { type: 'string', demandOption: true, describe: 'The offset of the record' },
   },
   options: {
     ...bootstrapOption,
     ...jsonOption,
-    group: { alias: 'g', type: 'string', describe: 'Only this group', requiresArg: true },
+    group: {
+      alias: 'g',
+      type: 'string',
+      describe: 'Show only this share group',
+      requiresArg: true,
+    },
   },
-  examples: [['$0 queues explain payments 0 4711', 'who got it, when, and what came of it']],
+  examples: [
+    ['$0 queues explain payments 0 4711', 'show each delivery of the record and its outcome'],
+  ],
   completePositional: ['topics', 'none'],
   async run({ io }, { topic, ...args }) {
     const partition = placeOf(args.partition, 'partition')
@@ -78,7 +99,7 @@ async function lifeOf(
 
 function stateOf({ state, startOffset, endOffset }: PartitionState, offset: number): string {
   if (offset >= endOffset) return 'does not exist yet'
-  if (offset < startOffset) return 'settled: the group is done with all before its start offset'
+  if (offset < startOffset) return SETTLED
   if (state < 0) return 'waits for its first delivery'
   return [...STATES, ...MORE_STATES][state] ?? `state ${state}`
 }
@@ -88,7 +109,7 @@ type Event = Life['events'][number] & { readonly pauseMs: number | null }
 function render(output: Parameters<typeof renderTable>[0], life: Life): string {
   const count = life.deliveryCount
   const deliveries = count === 0 ? '' : `, ${count} deliver${count === 1 ? 'y' : 'ies'}`
-  const head = `${life.group}: ${life.state}${deliveries}\n`
+  const head = `${life.group}: ${STATE_TEXTS.get(life.state) ?? life.state}${deliveries}\n`
   if (life.events.length === 0) return head
   const events = life.events.map((event, index): Event => {
     const before = life.events[index - 1]
@@ -96,10 +117,10 @@ function render(output: Parameters<typeof renderTable>[0], life: Life): string {
   })
   const columns = [
     { title: 'TIME', cell: (row: Event) => formatTimestamp(row.timeMs) },
-    { title: 'WHAT', cell: (row: Event) => row.kind },
+    { title: 'EVENT', cell: (row: Event) => row.kind },
     { title: 'DELIVERY', cell: (row: Event) => row.deliveryCount || null, align: 'right' as const },
     {
-      title: 'AFTER',
+      title: 'ELAPSED',
       cell: (row: Event) => (row.pauseMs === null ? null : formatDurationMs(row.pauseMs)),
       align: 'right' as const,
     },

@@ -36,19 +36,19 @@ export const listQueuesCommand = defineCommand({
     by: {
       type: 'string',
       choices: ['tenant'] as const,
-      describe: 'Count the ten deepest tenants instead',
+      describe: 'Show the ten tenants with the most waiting records instead',
     },
-    tenant: { type: 'string', describe: 'Count only this tenant', requiresArg: true },
+    tenant: { type: 'string', describe: 'Show only this tenant', requiresArg: true },
   },
   examples: [
-    ['$0 queues list', 'all queues: what waits, and for how long'],
-    ['$0 queues list mails --by tenant', 'whose records fill it'],
+    ['$0 queues list', 'show how many records wait in each queue, and for how long'],
+    ['$0 queues list mails --by tenant', 'show which tenants have the most waiting records'],
   ],
   completePositional: ['groups'],
   async run({ io }, args) {
     const isByTenant = args.by !== undefined || args.tenant !== undefined
     if (isByTenant && args.groups.length === 0) {
-      throw new UsageError('say which group: tenants are told apart by its settings')
+      throw new UsageError('name a group, because its settings define the tenants')
     }
     return await withCluster(io, args, async cluster => {
       const groupIds = await shareGroupIds(cluster, args.groups)
@@ -63,7 +63,7 @@ export const listQueuesCommand = defineCommand({
       if (args.json) printJson(io, rows.map(toJson))
       else if (rows.length === 0) {
         void io.stderr.write(
-          "No queue has had a worker yet. 'weir queues create NAME' makes one; its first worker brings it here.\n",
+          "No queue has had a consumer yet. Create a queue with 'weir queues create NAME'; it is listed once a consumer joins.\n",
         )
       } else void io.stdout.write(renderTable(io.stdout, COLUMNS, rows))
       return 0
@@ -97,9 +97,9 @@ const COLUMNS = [
   { title: 'GROUP', cell: (row: Row) => row.group },
   { title: 'TOPIC', cell: (row: Row) => row.topic },
   countColumn('WAITING', 'waiting'),
-  countColumn('HELD', 'held'),
+  countColumn('ACQUIRED', 'held'),
   countColumn('RETRYING', 'retrying'),
-  { title: 'DEAD', cell: (row: Row) => row.dead, align: 'right' as const },
+  { title: 'DEAD-LETTERED', cell: (row: Row) => row.dead, align: 'right' as const },
   {
     title: 'OLDEST',
     cell: (row: Row) => (row.oldestMs === null ? null : formatDurationMs(row.oldestMs)),
@@ -111,7 +111,7 @@ const TENANT_COLUMNS = [
   { title: 'TOPIC', cell: (row: TenantState) => row.topic },
   { title: 'TENANT', cell: (row: TenantState) => row.tenant },
   { title: 'WAITING', cell: (row: TenantState) => row.waiting, align: 'right' as const },
-  { title: 'HELD', cell: (row: TenantState) => row.held, align: 'right' as const },
+  { title: 'ACQUIRED', cell: (row: TenantState) => row.held, align: 'right' as const },
   { title: 'RETRYING', cell: (row: TenantState) => row.retrying, align: 'right' as const },
 ]
 
@@ -136,7 +136,7 @@ async function rowsOf(cluster: Cluster, group: string, warn: Warn): Promise<Row[
 
 function warnOfGaps(group: string, gaps: readonly QueueGap[], warn: Warn): void {
   const names = gaps.map(({ topic, partition, gap }) => `${topic}-${partition} (${gap})`)
-  if (names.length > 0) warn(`The counts of group '${group}' leave out ${names.join(', ')}.`)
+  if (names.length > 0) warn(`The counts of group '${group}' do not include ${names.join(', ')}.`)
 }
 
 /** The numbers of the group's dead-letter records, by the topic that they came from. */

@@ -14,15 +14,19 @@ const positionals = {
 } as const
 const options = {
   ...bootstrapOption,
-  tenant: { type: 'string', describe: 'Only the records of this tenant', requiresArg: true },
+  tenant: {
+    type: 'string',
+    describe: 'Apply only to the records of this tenant',
+    requiresArg: true,
+  },
 } as const
 
 export const pauseQueueCommand = defineCommand({
   positionals,
   options,
   examples: [
-    ['$0 queues pause mails', 'records stay where they are'],
-    ['$0 queues pause mails --tenant acme', 'one tenant only'],
+    ['$0 queues pause mails', 'stop deliveries; the records stay in the topic'],
+    ['$0 queues pause mails --tenant acme', 'pause only one tenant'],
   ],
   completePositional: ['groups'],
   async run({ io }, args) {
@@ -39,14 +43,14 @@ export const pauseQueueCommand = defineCommand({
 export const resumeQueueCommand = defineCommand({
   positionals,
   options,
-  examples: [['$0 queues resume mails', 'what was paused goes on, tenants too']],
+  examples: [['$0 queues resume mails', 'resume the group and all its paused tenants']],
   completePositional: ['groups'],
   async run({ io }, args) {
     const name = nameOf(args.tenant)
     return await withCluster(io, args, async cluster => {
       const paused = await pausedNow(cluster, args.group)
       if (name !== ALL && paused.includes(ALL)) {
-        throw new UsageError(`all of ${args.group} is paused: resume it without --tenant`)
+        throw new UsageError(`the whole group ${args.group} is paused: resume it without --tenant`)
       }
       if (name === ALL) await change(cluster, args.group, 'delete', null)
       else await change(cluster, args.group, 'subtract', name)
@@ -59,7 +63,9 @@ export const resumeQueueCommand = defineCommand({
 function nameOf(tenant: string | undefined): string {
   if (tenant === undefined) return ALL
   if (!/^[^,*\s][^,]*$/.test(tenant)) {
-    throw new UsageError(`tenant '${tenant}' cannot stand in ${SETTING}, which is a list`)
+    throw new UsageError(
+      `tenant '${tenant}' cannot be written in the comma-separated list ${SETTING}`,
+    )
   }
   return tenant
 }

@@ -14,21 +14,26 @@ const READ_TIMEOUT_MS = 10_000
 export const peekQueueCommand = defineCommand({
   positionals: {
     group: { type: 'string', demandOption: true, describe: 'A share group' },
-    topic: { type: 'string', describe: 'Only this topic' },
+    topic: { type: 'string', describe: 'Use only this topic' },
   },
   options: {
     ...bootstrapOption,
     ...jsonOption,
-    max: { alias: 'n', type: 'number', default: 10, describe: 'How many records of a partition' },
+    max: {
+      alias: 'n',
+      type: 'number',
+      default: 10,
+      describe: 'The number of records per partition',
+    },
     format: {
       alias: 'f',
       type: 'string',
       default: '%t-%p/%o\\t%k\\t%s\\n',
-      describe: "As 'weir consume --format'",
+      describe: "The output format, as for 'weir consume --format'",
       requiresArg: true,
     },
   },
-  examples: [['$0 queues peek mails -n 3', 'the next three records of each partition']],
+  examples: [['$0 queues peek mails -n 3', 'show the next three records of each partition']],
   completePositional: ['groups', 'topics'],
   async run({ io }, args) {
     const nextCount = checkInteger(args.max, '--max', { min: 1, max: MAX_RECORDS }) ?? 1
@@ -45,7 +50,7 @@ export const peekQueueCommand = defineCommand({
           count++
         }
       }
-      if (count === 0 && !args.json) void io.stderr.write('No record waits.\n')
+      if (count === 0 && !args.json) void io.stderr.write('No records are waiting.\n')
       return 0
     })
   },

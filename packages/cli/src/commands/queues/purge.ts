@@ -10,17 +10,21 @@ import { partitionsOfQueue, shareGroupIds } from '../../queues/queue-state.ts'
 export const purgeQueueCommand = defineCommand({
   positionals: {
     group: { type: 'string', demandOption: true, describe: 'A share group' },
-    topic: { type: 'string', describe: 'Only this topic' },
+    topic: { type: 'string', describe: 'Use only this topic' },
   },
   options: {
     ...bootstrapOption,
-    tenant: { type: 'string', describe: 'Only the records of this tenant', requiresArg: true },
-    key: { type: 'string', describe: 'Only the records with this key', requiresArg: true },
+    tenant: {
+      type: 'string',
+      describe: 'Apply only to the records of this tenant',
+      requiresArg: true,
+    },
+    key: { type: 'string', describe: 'Purge only the records with this key', requiresArg: true },
     ...yesOption,
   },
   examples: [
-    ['$0 queues purge mails', 'the group gets none of what waits now; what is held stays held'],
-    ['$0 queues purge mails --tenant acme', 'only the records of one tenant'],
+    ['$0 queues purge mails', 'skip all waiting records; acquired records are not affected'],
+    ['$0 queues purge mails --tenant acme', 'skip only the records of one tenant'],
   ],
   completePositional: ['groups', 'topics'],
   async run({ io }, args) {
@@ -30,8 +34,8 @@ export const purgeQueueCommand = defineCommand({
       const partitions = await partitionsOfQueue(cluster, group, args.topic)
       if (!args.yes) {
         const whose = tenant ?? key
-        const what = whose === null ? 'all records that wait' : `the waiting records of '${whose}'`
-        const warning = `Group '${group}' will never get ${what}. Other groups do.`
+        const what = whose === null ? 'all waiting records' : `the waiting records of '${whose}'`
+        const warning = `Group '${group}' will never receive ${what}. Other groups are not affected.`
         await confirm(io, { warning, expected: group })
       }
       let count = 0

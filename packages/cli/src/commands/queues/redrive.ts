@@ -26,47 +26,66 @@ export const redriveQueueCommand = defineCommand({
     ...jsonOption,
     reason: {
       type: 'string',
-      describe: 'Only those whose reason has this text',
+      describe: 'Select records whose failure reason contains this text',
       requiresArg: true,
     },
-    since: { type: 'string', describe: 'Only those that died since this time', requiresArg: true },
-    until: { type: 'string', describe: 'Only those that died before this time', requiresArg: true },
+    since: {
+      type: 'string',
+      describe: 'Select records that were dead-lettered at or after this time',
+      requiresArg: true,
+    },
+    until: {
+      type: 'string',
+      describe: 'Select records that were dead-lettered before this time',
+      requiresArg: true,
+    },
     header: {
       type: 'string',
       array: true,
       default: [] as string[],
       defaultDescription: 'none',
-      describe: 'Only those with this header, NAME=VALUE (repeatable)',
+      describe: 'Select records with this header, as NAME=VALUE (repeatable)',
       nargs: 1,
     },
-    max: { alias: 'n', type: 'number', describe: 'At most so many, the oldest first' },
-    rate: { type: 'number', describe: 'Records a second', defaultDescription: 'no limit' },
+    max: {
+      alias: 'n',
+      type: 'number',
+      describe: 'The maximum number of records to send, oldest first',
+    },
+    rate: {
+      type: 'number',
+      describe: 'The maximum number of records per second',
+      defaultDescription: 'no limit',
+    },
     'max-returns': {
       type: 'number',
       describe:
-        'Skip records that were sent back this often, and count returns in the header weir-sent-back',
+        'Skip records that were already sent back this many times, as counted in the header weir-sent-back',
       defaultDescription: 'no limit',
     },
     ...executeOption,
   },
   examples: [
-    ['$0 queues redrive payments', 'how many would go back, and why they died'],
-    ['$0 queues redrive payments --rate 50 --execute', 'send them, 50 a second'],
-    ['$0 queues redrive payments --header customer=acme --execute', 'only those of one customer'],
+    ['$0 queues redrive payments', 'show how many records would be sent back, and why they failed'],
+    ['$0 queues redrive payments --rate 50 --execute', 'send them back at 50 records per second'],
+    [
+      '$0 queues redrive payments --header customer=acme --execute',
+      'select only the records of one customer',
+    ],
   ],
   completePositional: ['groups'],
   async run({ io }, args) {
     const { rate = Number.POSITIVE_INFINITY, max = Number.POSITIVE_INFINITY } = args
-    if (!(rate > 0)) throw new UsageError('--rate is a number above 0')
-    if (!(max > 0)) throw new UsageError('--max is a number above 0')
+    if (!(rate > 0)) throw new UsageError('--rate must be a number above 0')
+    if (!(max > 0)) throw new UsageError('--max must be a number above 0')
     const maxReturns = args['max-returns'] ?? Number.POSITIVE_INFINITY
-    if (!(maxReturns > 0)) throw new UsageError('--max-returns is a number above 0')
+    if (!(maxReturns > 0)) throw new UsageError('--max-returns must be a number above 0')
     const isWanted = filterOf(args)
     return await withCluster(io, args, async cluster => {
       const topic = await deadLetterTopicOf(cluster, args.group)
       if (topic === null) {
         throw new CommandError(
-          `group '${args.group}' has no dead letter topic: errors.deadletterqueue.topic.name is not set`,
+          `group '${args.group}' has no dead-letter topic: errors.deadletterqueue.topic.name is not set`,
         )
       }
       const logs = await openDeadLetters(cluster, topic)
@@ -92,7 +111,8 @@ export const redriveQueueCommand = defineCommand({
       const { sent, sentByOthers } = redrive
       const others = sentByOthers === 0 ? '' : `; another redrive sent ${sentByOthers}`
       if (args.json) printJson(io, { sent, ...(sentByOthers === 0 ? {} : { sentByOthers }) })
-      else void io.stdout.write(`Sent ${sent} of ${chosen.length} dead letters back${others}\n`)
+      else
+        void io.stdout.write(`Sent ${sent} of ${chosen.length} dead-letter records back${others}\n`)
       const failures = redrive.describeFailures()
       if (failures.length > 0) throw new CommandError(failures.join('; '))
       return isInterrupted() ? 1 : 0
@@ -107,7 +127,7 @@ interface Summary {
 }
 
 const COLUMNS = [
-  { title: 'BACK TO', cell: (row: Summary) => row.topic },
+  { title: 'TOPIC', cell: (row: Summary) => row.topic },
   { title: 'REASON', cell: (row: Summary) => row.reason },
   { title: 'RECORDS', cell: (row: Summary) => row.count, align: 'right' as const },
 ]

@@ -17,32 +17,32 @@ const CONTROLLER_LISTENER = 'CONTROLLER'
 
 export const addVoterCommand = defineCommand({
   positionals: {
-    node: { type: 'string', demandOption: true, describe: 'Id of the node' },
+    node: { type: 'string', demandOption: true, describe: 'The id of the node' },
   },
   options: {
     ...bootstrapOption,
     ...jsonOption,
     'controller-listen': {
       type: 'string',
-      describe: 'Where the other controllers reach it, HOST:PORT',
-      defaultDescription: 'as the cluster tells, if it does',
+      describe: "The address of the node's controller listener, as HOST:PORT",
+      defaultDescription: 'the registered address, if there is one',
       requiresArg: true,
     },
     'directory-id': {
       type: 'string',
-      describe: 'Id of its data directory, as in its meta.properties',
-      defaultDescription: 'as the node has registered it',
+      describe: "The id of the node's data directory, from its meta.properties",
+      defaultDescription: 'the id that the node registered',
       requiresArg: true,
     },
   },
   examples: [
     [
       '$0 quorum add 4 --controller-listen 10.0.0.4:10092',
-      'node 4 runs as a controller, and the others reach it there',
+      'add node 4, whose controller listens at this address',
     ],
   ],
   epilogue:
-    "Start the node first, with --roles broker,controller (or controller) and the voters there are; 'weir quorum status' shows it as an observer then. Change one voter at a time, and keep their number odd.",
+    "First start the node with --roles broker,controller (or controller) and the current voters, and wait until 'weir quorum status' lists it as an observer. Change one voter at a time, and keep an odd number of voters.",
   async run({ io }, args) {
     const nodeId = parseNodeId(args.node)
     const given = args['controller-listen']
@@ -65,7 +65,10 @@ export const addVoterCommand = defineCommand({
       }
       await addVoter(cluster, clusterId, voter)
       if (args.json) printJson(io, voter)
-      else void io.stdout.write(`Node ${nodeId} votes with directory ${voter.directoryId}\n`)
+      else
+        void io.stdout.write(
+          `Added node ${nodeId} as a voter with directory id ${voter.directoryId}\n`,
+        )
       return 0
     })
   },
@@ -73,23 +76,23 @@ export const addVoterCommand = defineCommand({
 
 /** Parses a node id. Throws UsageError. */
 export function parseNodeId(text: string): number {
-  if (!/^\d{1,9}$/.test(text)) throw new UsageError(`nodes have numbers, not '${text}'`)
+  if (!/^\d{1,9}$/.test(text)) throw new UsageError(`a node id must be a number, not '${text}'`)
   return Number(text)
 }
 
 function directoryOf(quorum: DescribedQuorum, nodeId: number): string {
   const replica = quorum.replicas.find(candidate => candidate.nodeId === nodeId)
   if (replica !== undefined && replica.role !== 'observer') {
-    throw new CommandError(`node ${nodeId} votes already (see 'weir quorum status')`)
+    throw new CommandError(`node ${nodeId} is already a voter (see 'weir quorum status')`)
   }
   if (replica === undefined) {
     throw new CommandError(
-      `node ${nodeId} does not follow the quorum: start it first, with the role controller`,
+      `node ${nodeId} is not an observer of the quorum: start it with the controller role first`,
     )
   }
   if (replica.directoryId === null) {
     throw new CommandError(
-      `the cluster does not tell the directory of node ${nodeId}: give --directory-id as in its meta.properties`,
+      `the directory id of node ${nodeId} is unknown: pass --directory-id with the value from its meta.properties`,
     )
   }
   return replica.directoryId
@@ -99,6 +102,6 @@ function listenersOf(quorum: DescribedQuorum, nodeId: number) {
   const listeners = quorum.nodes.find(node => node.nodeId === nodeId)?.listeners ?? []
   if (listeners.length > 0) return listeners
   throw new CommandError(
-    `the cluster does not tell where the controller of node ${nodeId} listens: give --controller-listen HOST:PORT`,
+    `the controller address of node ${nodeId} is unknown: pass --controller-listen HOST:PORT`,
   )
 }

@@ -10,22 +10,22 @@ import { parseNodeId } from './add.ts'
 
 export const removeVoterCommand = defineCommand({
   positionals: {
-    node: { type: 'string', demandOption: true, describe: 'Id of the node' },
+    node: { type: 'string', demandOption: true, describe: 'The id of the node' },
   },
   options: {
     ...bootstrapOption,
     ...jsonOption,
     'directory-id': {
       type: 'string',
-      describe: 'Id of its data directory',
-      defaultDescription: "as 'weir quorum status' shows it",
+      describe: "The id of the node's data directory",
+      defaultDescription: "the id in 'weir quorum status'",
       requiresArg: true,
     },
     ...yesOption,
   },
   examples: [
-    ['$0 quorum remove 3', 'asks once more'],
-    ['$0 quorum remove 3 --yes', 'also while node 3 is away'],
+    ['$0 quorum remove 3', 'remove a voter, after a confirmation'],
+    ['$0 quorum remove 3 --yes', 'remove node 3 without a confirmation, even if it is offline'],
   ],
   async run({ io }, args) {
     const nodeId = parseNodeId(args.node)
@@ -37,24 +37,23 @@ export const removeVoterCommand = defineCommand({
       const voters = replicas.filter(({ role }) => role !== 'observer')
       const voter = voters.find(candidate => candidate.nodeId === nodeId)
       if (voter === undefined) {
-        throw new CommandError(`node ${nodeId} does not vote (see 'weir quorum status')`)
+        throw new CommandError(`node ${nodeId} is not a voter (see 'weir quorum status')`)
       }
-      if (voters.length === 1) throw new CommandError(`node ${nodeId} is the only voter there is`)
+      if (voters.length === 1)
+        throw new CommandError(`node ${nodeId} is the only voter and cannot be removed`)
       const directoryId = args['directory-id'] ?? voter.directoryId
       if (directoryId === null) {
-        throw new CommandError(
-          `the cluster does not tell the directory of node ${nodeId}: give --directory-id`,
-        )
+        throw new CommandError(`the directory id of node ${nodeId} is unknown: pass --directory-id`)
       }
       if (!args.yes) {
         await confirm(io, {
-          warning: `${voters.length - 1} voters are left without node ${nodeId}.`,
+          warning: `This removes node ${nodeId} from the quorum. The number of voters will be ${voters.length - 1}.`,
           expected: String(nodeId),
         })
       }
       await removeVoter(cluster, clusterId, { nodeId, directoryId })
       if (args.json) printJson(io, { nodeId, directoryId })
-      else void io.stdout.write(`Node ${nodeId} votes no more\n`)
+      else void io.stdout.write(`Removed node ${nodeId} from the voters\n`)
       return 0
     })
   },

@@ -11,8 +11,8 @@ export const quorumStatusCommand = defineCommand({
   positionals: {},
   options: { ...bootstrapOption, ...jsonOption },
   examples: [
-    ['$0 quorum status', 'who leads, who votes, who is behind'],
-    ['$0 quorum status --json', 'the same for a program'],
+    ['$0 quorum status', 'show the leader, the voters and observers, and their lag'],
+    ['$0 quorum status --json', 'print the same as JSON'],
   ],
   async run({ io }, args) {
     return await withCluster(io, args, async cluster => {

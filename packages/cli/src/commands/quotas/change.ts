@@ -10,7 +10,8 @@ import { parseQuotaEntity, QUOTAS } from '../../values/quota-words.ts'
 const whose = {
   type: 'string',
   demandOption: true,
-  describe: "user/alice, client/app, ip/10.0.0.1, user/alice,client/app; '*' is the default",
+  describe:
+    "The entity: user/alice, client/app, ip/10.0.0.1 or user/alice,client/app; the name '*' sets the default",
 } as const
 
 const epilogue = `Quotas:\n${[...QUOTAS].map(([name, doc]) => `  ${name}  ${doc}`).join('\n')}`
@@ -20,7 +21,7 @@ function checkName(name: string): string {
   const near = nearest(name, [...QUOTAS.keys()])
   const advice =
     near === null ? `one of ${[...QUOTAS.keys()].join(', ')}` : `did you mean '${near}'?`
-  throw new UsageError(`'${name}' is no quota: ${advice}`)
+  throw new UsageError(`'${name}' is not a quota: ${advice}`)
 }
 
 export const setQuotasCommand = defineCommand({
@@ -30,8 +31,11 @@ export const setQuotasCommand = defineCommand({
   },
   options: bootstrapOption,
   examples: [
-    ['$0 quotas set user/alice producer_byte_rate=1000000', 'a megabyte per second and broker'],
-    ["$0 quotas set 'client/*' request_percentage=50", 'half a core for each client id'],
+    [
+      '$0 quotas set user/alice producer_byte_rate=1000000',
+      'allow one megabyte per second on each broker',
+    ],
+    ["$0 quotas set 'client/*' request_percentage=50", 'allow each client id half a core'],
   ],
   epilogue,
   completePositional: ['none'],
@@ -57,10 +61,20 @@ export const setQuotasCommand = defineCommand({
 export const unsetQuotasCommand = defineCommand({
   positionals: {
     whose,
-    quotas: { type: 'string', array: true, demandOption: true, describe: 'Names of quotas' },
+    quotas: {
+      type: 'string',
+      array: true,
+      demandOption: true,
+      describe: 'The names of the quotas',
+    },
   },
   options: bootstrapOption,
-  examples: [['$0 quotas unset user/alice producer_byte_rate', 'weaker quotas count again']],
+  examples: [
+    [
+      '$0 quotas unset user/alice producer_byte_rate',
+      'remove a quota, so that a less specific one applies',
+    ],
+  ],
   epilogue,
   completePositional: ['none'],
   async run({ io }, args) {

@@ -10,7 +10,7 @@ import { quotaEntityWord } from '../../values/quota-words.ts'
 export const listQuotasCommand = defineCommand({
   positionals: {},
   options: { ...bootstrapOption, ...jsonOption },
-  examples: [['$0 quotas list', 'every quota of users, clients and addresses']],
+  examples: [['$0 quotas list', 'list the quotas of all users, clients and IP addresses']],
   async run({ io }, args) {
     return await withCluster(io, args, async cluster => {
       const quotas = await describeQuotas(cluster, [], false)
@@ -31,7 +31,7 @@ export const listQuotasCommand = defineCommand({
         renderTable(
           io.stdout,
           [
-            { title: 'WHOSE', cell: row => row.whose },
+            { title: 'ENTITY', cell: row => row.whose },
             { title: 'QUOTA', cell: row => row.quota },
             { title: 'VALUE', cell: row => row.value, align: 'right' },
           ],

@@ -14,11 +14,11 @@ export const cancelReassignmentsCommand = defineCommand({
   options: {
     ...bootstrapOption,
     ...jsonOption,
-    all: { type: 'boolean', default: false, describe: 'Everything that moves' },
+    all: { type: 'boolean', default: false, describe: 'Cancel all reassignments in progress' },
   },
   examples: [
-    ['$0 reassign cancel orders', 'its replicas stay where they were'],
-    ['$0 reassign cancel --all', 'the same for everything that moves'],
+    ['$0 reassign cancel orders', "keep the topic's original replicas"],
+    ['$0 reassign cancel --all', 'cancel all reassignments'],
   ],
   completePositional: ['topics'],
   async run({ io }, args) {
@@ -43,7 +43,7 @@ export const cancelReassignmentsCommand = defineCommand({
           io,
           cancelled.map(({ topic, partition }) => ({ topic, partition })),
         )
-      } else if (cancelled.length === 0) void io.stderr.write('Nothing moves.\n')
+      } else if (cancelled.length === 0) void io.stderr.write('No reassignments are in progress.\n')
       else {
         void io.stdout.write(
           cancelled.map(({ topic, partition }) => `Cancelled ${topic}-${partition}\n`).join(''),

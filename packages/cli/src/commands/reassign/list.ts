@@ -9,12 +9,12 @@ import { movesUnderWay, PROGRESS_COLUMNS } from '../../reassign/progress.ts'
 export const listReassignmentsCommand = defineCommand({
   positionals: {},
   options: { ...bootstrapOption, ...jsonOption },
-  examples: [['$0 reassign list', 'what moves, and how far it is']],
+  examples: [['$0 reassign list', 'list the reassignments and their progress']],
   async run({ io }, args) {
     return await withCluster(io, args, async cluster => {
       const moves = await movesUnderWay(cluster, null)
       if (args.json) printJson(io, moves)
-      else if (moves.length === 0) void io.stderr.write('Nothing moves.\n')
+      else if (moves.length === 0) void io.stderr.write('No reassignments are in progress.\n')
       else void io.stdout.write(renderTable(io.stdout, PROGRESS_COLUMNS, moves))
       return 0
     })

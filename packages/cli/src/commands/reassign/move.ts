@@ -55,38 +55,41 @@ export const moveReplicasCommand = defineCommand({
     },
     to: {
       type: 'string',
-      describe: 'Ids of the brokers that shall have the replicas, as in 1,2,5-7',
+      describe: 'The ids of the target brokers, such as 1,2,5-7',
       defaultDescription: 'all brokers',
       requiresArg: true,
     },
     replicas: {
       alias: 'r',
       type: 'number',
-      describe: 'How many replicas each partition gets',
-      defaultDescription: 'as many as it has',
+      describe: 'The new replication factor',
+      defaultDescription: 'unchanged',
     },
     plan: {
       type: 'string',
       describe:
-        'A file with a plan instead, as --json prints it and Kafka takes it; - is the input',
+        "Read the plan from this file (- for standard input), in the format of --json and of Kafka's tool",
       conflicts: ['to', 'replicas'],
       requiresArg: true,
     },
     throttle: {
       type: 'string',
-      describe: 'Copy at most this much per second on each broker, as in 50MB',
+      describe: 'Limit replication to this many bytes per second on each broker, such as 50MB',
       defaultDescription: 'no limit',
       requiresArg: true,
     },
     ...executeOption,
   },
   examples: [
-    ['$0 reassign move orders', 'show the plan: spread over all brokers and racks'],
-    ['$0 reassign move orders --to 2-4 --throttle 50MB --execute', 'do it, slowly'],
-    ['$0 reassign move --all --to 1-3 --execute', 'move everything off all other brokers'],
-    ['$0 reassign move orders --replicas 3 --execute', 'more replicas of each partition'],
-    ['$0 reassign move orders --json > plan.json', 'keep the plan, change it,'],
-    ['$0 reassign move --plan plan.json --execute', 'and do that'],
+    ['$0 reassign move orders', 'preview a plan that spreads the topic over all brokers and racks'],
+    [
+      '$0 reassign move orders --to 2-4 --throttle 50MB --execute',
+      'move it to brokers 2 to 4, with a throttle',
+    ],
+    ['$0 reassign move --all --to 1-3 --execute', 'move all replicas to brokers 1 to 3'],
+    ['$0 reassign move orders --replicas 3 --execute', 'change the replication factor to 3'],
+    ['$0 reassign move orders --json > plan.json', 'save the plan for editing'],
+    ['$0 reassign move --plan plan.json --execute', 'execute a saved plan'],
   ],
   completePositional: ['topics'],
   async run({ io }, args) {
@@ -147,10 +150,13 @@ function loadText({ current, wanted }: Planned): string {
 }
 
 function hint(moves: readonly PlannedMove[], isExecuted: boolean): string {
-  if (moves.length === 0) return 'Everything is there already.'
+  if (moves.length === 0) return 'All replicas are already in place.'
   if (!isExecuted) return NOTHING_CHANGED
-  const what = moves.length === 1 ? '1 partition moves' : `${moves.length} partitions move`
-  return `${what}: 'weir reassign verify' tells when it is done, and takes a throttle away then.`
+  const what =
+    moves.length === 1
+      ? 'Started to reassign 1 partition'
+      : `Started to reassign ${moves.length} partitions`
+  return `${what}. Run 'weir reassign verify' to check the progress; it removes any throttle at the end.`
 }
 
 interface Planned {
@@ -180,7 +186,7 @@ async function planTopics(cluster: Cluster, wish: Wish): Promise<Planned> {
   const most = Math.max(0, ...settled.map(place => replicationFactor ?? place.replicas.length))
   if (most > brokers.length) {
     throw new CommandError(
-      `${most} replicas need as many brokers, and there are ${brokers.length} to choose from`,
+      `a replication factor of ${most} needs that many brokers, but the plan can use only ${brokers.length}`,
     )
   }
   return { current, wanted: placeReplicas(settled, { brokers, replicationFactor }) }
@@ -196,7 +202,8 @@ async function chooseBrokers(
   if (brokerIds === null) return brokers.filter(broker => !broker.isFenced)
   return brokerIds.map(nodeId => {
     const broker = brokers.find(candidate => candidate.nodeId === nodeId)
-    const reason = broker === undefined ? 'is not in the cluster' : 'is fenced: it does not answer'
+    const reason =
+      broker === undefined ? 'is not in the cluster' : 'is fenced because it is not responding'
     if (broker === undefined || broker.isFenced) {
       throw new CommandError(`broker ${nodeId} ${reason} (see 'weir cluster describe')`)
     }

@@ -21,20 +21,25 @@ export const verifyReassignmentsCommand = defineCommand({
       type: 'string',
       array: true,
       default: [] as string[],
-      defaultDescription: 'all that move',
+      defaultDescription: 'all reassignments',
       describe: 'Topics, or TOPIC:PARTITIONS',
     },
   },
   options: {
     ...bootstrapOption,
     ...jsonOption,
-    wait: { type: 'boolean', default: false, describe: 'Return when everything is done' },
+    wait: {
+      type: 'boolean',
+      default: false,
+      describe: 'Wait until the reassignments are complete',
+    },
   },
   examples: [
-    ['$0 reassign verify', 'exit code 0 when nothing moves any more, else 1'],
-    ['$0 reassign verify orders --wait', 'return when it is done'],
+    ['$0 reassign verify', 'exit with 0 if no reassignment is in progress, otherwise with 1'],
+    ['$0 reassign verify orders --wait', 'wait until the topic has moved'],
   ],
-  epilogue: 'When all moves of the cluster are done, a throttle that was set for them is removed.',
+  epilogue:
+    'When all reassignments in the cluster are complete, this command removes their replication throttle.',
   completePositional: ['topics'],
   async run({ io }, args) {
     const selections = args.topics.map(parseTopicSelection)
@@ -78,10 +83,10 @@ function print(io: CliIo, json: boolean, { moves, removed }: Verified): void {
   }
   if (moves.length > 0) {
     void io.stdout.write(renderTable(io.stdout, PROGRESS_COLUMNS, moves))
-    void io.stderr.write(`${moves.length} still under way.\n`)
+    void io.stderr.write(`Reassignments still in progress: ${moves.length}\n`)
     return
   }
-  void io.stdout.write('Nothing moves.\n')
+  void io.stdout.write('No reassignments are in progress.\n')
   if (removed === null) return
   const { brokers, topics } = removed
   if (brokers.length > 0) {
@@ -99,7 +104,7 @@ async function removeThrottles(io: CliIo, cluster: Cluster): Promise<RemovedThro
   } catch (error) {
     if (!isForbidden(error)) throw error
     void io.stderr.write(
-      `A throttle may be left, which this user may not remove: ${error.message}\n`,
+      `A throttle may remain, because this user is not authorized to remove it: ${error.message}\n`,
     )
     return null
   }

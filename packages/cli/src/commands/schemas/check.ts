@@ -19,9 +19,10 @@ export const checkSchemaCommand = defineCommand({
   positionals: schemaFilePositionals,
   options: { ...bootstrapOption, ...registryOption, ...schemaFileOptions, ...jsonOption },
   examples: [
-    ['$0 schemas check orders-value order.avsc', 'could it be registered, and if not, why'],
+    ['$0 schemas check orders-value order.avsc', 'check whether the schema could be registered'],
   ],
-  epilogue: 'Exit code 0: compatible; 1: incompatible, or no valid schema.',
+  epilogue:
+    'The exit code is 0 if the schema is compatible, and 1 if it is incompatible or invalid.',
   completePositional: ['none'],
   async run({ io }, args) {
     const body = readSchemaFile(args)

@@ -10,8 +10,8 @@ const NOT_FOUND = 404
 
 export const deleteSchemaCommand = defineCommand({
   positionals: {
-    subject: { type: 'string', demandOption: true, describe: 'A subject, as orders-value' },
-    number: { type: 'string', describe: 'Number of a version', defaultDescription: 'all of them' },
+    subject: { type: 'string', demandOption: true, describe: 'A subject, such as orders-value' },
+    number: { type: 'string', describe: 'A version number', defaultDescription: 'all versions' },
   },
   options: {
     ...bootstrapOption,
@@ -21,12 +21,18 @@ export const deleteSchemaCommand = defineCommand({
     permanent: {
       type: 'boolean',
       default: false,
-      describe: 'For good: records that name its id cannot be read any more',
+      describe: 'Delete permanently; records that use the schema can no longer be decoded',
     },
   },
   examples: [
-    ['$0 schemas delete orders-value 3', 'hides version 3; its id still works for readers'],
-    ['$0 schemas delete orders-value --permanent', 'asks, then removes the subject'],
+    [
+      '$0 schemas delete orders-value 3',
+      'soft-delete version 3; consumers can still look up its id',
+    ],
+    [
+      '$0 schemas delete orders-value --permanent',
+      'delete the subject permanently, after a confirmation',
+    ],
   ],
   completePositional: ['none'],
   async run({ io }, args) {
@@ -34,7 +40,7 @@ export const deleteSchemaCommand = defineCommand({
     const what =
       version === undefined ? `subject '${subject}'` : `version ${version} of '${subject}'`
     if (permanent && !args.yes) {
-      const warning = `This deletes ${what} for good; records with its schemas cannot be read any more.`
+      const warning = `This permanently deletes ${what}. Records that use its schemas can no longer be decoded.`
       await confirm(io, { warning, expected: subject })
     }
     const registry = new RegistryClient(io, args)
@@ -51,7 +57,7 @@ export const deleteSchemaCommand = defineCommand({
     if (permanent) deleted = await registry.request('DELETE', `${path}?permanent=true`)
     const versions = [deleted].flat()
     if (args.json) printJson(io, { subject, versions, permanent })
-    else void io.stdout.write(`Deleted ${what}${permanent ? ' for good' : ''}\n`)
+    else void io.stdout.write(`Deleted ${what}${permanent ? ' permanently' : ''}\n`)
     return 0
   },
 })

@@ -8,12 +8,12 @@ import { registryOption } from '../../registry/registry-options.ts'
 
 export const listSchemasCommand = defineCommand({
   positionals: {
-    prefix: { type: 'string', describe: 'Only subjects that begin with this' },
+    prefix: { type: 'string', describe: 'List only the subjects with this prefix' },
   },
   options: { ...bootstrapOption, ...registryOption, ...jsonOption },
   examples: [
-    ['$0 schemas list', 'the newest schema of each subject'],
-    ['$0 schemas list orders', 'of subjects that begin with orders'],
+    ['$0 schemas list', 'list the latest schema of each subject'],
+    ['$0 schemas list orders', 'list the subjects that begin with orders'],
   ],
   completePositional: ['topics'],
   async run({ io }, args) {

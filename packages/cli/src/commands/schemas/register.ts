@@ -14,8 +14,14 @@ export const registerSchemaCommand = defineCommand({
   positionals: schemaFilePositionals,
   options: { ...bootstrapOption, ...registryOption, ...schemaFileOptions, ...jsonOption },
   examples: [
-    ['$0 schemas register orders-value order.avsc', 'for the values of topic orders'],
-    ['$0 schemas register orders-value order.proto -r item.proto=item', 'one that imports another'],
+    [
+      '$0 schemas register orders-value order.avsc',
+      'register a schema for the values of the topic orders',
+    ],
+    [
+      '$0 schemas register orders-value order.proto -r item.proto=item',
+      'register a schema that imports another',
+    ],
   ],
   completePositional: ['none'],
   async run({ io }, args) {

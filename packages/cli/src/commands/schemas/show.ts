@@ -11,19 +11,19 @@ const MAX_ID = 2 ** 31 - 1
 
 export const showSchemaCommand = defineCommand({
   positionals: {
-    subject: { type: 'string', describe: 'A subject, as orders-value' },
-    number: { type: 'string', describe: 'Number of a version', defaultDescription: 'the newest' },
+    subject: { type: 'string', describe: 'A subject, such as orders-value' },
+    number: { type: 'string', describe: 'A version number', defaultDescription: 'the latest' },
   },
   options: {
     ...bootstrapOption,
     ...registryOption,
     ...jsonOption,
-    id: { type: 'number', describe: 'The schema with this id instead' },
+    id: { type: 'number', describe: 'Show the schema with this id instead' },
   },
   examples: [
-    ['$0 schemas show orders-value', 'the newest schema'],
-    ['$0 schemas show orders-value 2 --json', 'version 2, with its id and references'],
-    ['$0 schemas show --id 7', 'the schema that a record names'],
+    ['$0 schemas show orders-value', 'show the latest schema'],
+    ['$0 schemas show orders-value 2 --json', 'show version 2 with its id and references'],
+    ['$0 schemas show --id 7', 'show the schema with the id from a record'],
   ],
   completePositional: ['none'],
   async run({ io }, args) {

@@ -13,7 +13,7 @@ const MAX_PARTITIONS = 100_000
 
 export const alterTopicCommand = defineCommand({
   positionals: {
-    topic: { type: 'string', demandOption: true, describe: 'Name of the topic' },
+    topic: { type: 'string', demandOption: true, describe: 'The name of the topic' },
   },
   options: {
     ...bootstrapOption,
@@ -25,7 +25,7 @@ export const alterTopicCommand = defineCommand({
       array: true,
       default: [] as string[],
       defaultDescription: 'none',
-      describe: 'Change a setting, NAME=VALUE (repeatable)',
+      describe: 'Change a setting, as NAME=VALUE (repeatable)',
       nargs: 1,
     },
     unset: {
@@ -33,14 +33,14 @@ export const alterTopicCommand = defineCommand({
       array: true,
       default: [] as string[],
       defaultDescription: 'none',
-      describe: 'Give a setting its default again (repeatable)',
+      describe: 'Restore the default value of a setting (repeatable)',
       nargs: 1,
     },
   },
   examples: [
     [
       '$0 topics alter orders --partitions 12',
-      'add partitions; keys will move to other partitions',
+      'add partitions; this changes the partition of many keys',
     ],
     ['$0 topics alter orders -c retention.ms=86400000', 'change a setting'],
   ],
@@ -55,7 +55,7 @@ export const alterTopicCommand = defineCommand({
       ...args.unset.map(name => ({ name, value: null })),
     ]
     if (partitionCount === undefined && changes.length === 0) {
-      throw new UsageError('say what to change: --partitions, --config or --unset')
+      throw new UsageError('give at least one of --partitions, --config and --unset')
     }
     const say = (line: string): void => {
       if (!args.json) void io.stdout.write(`${line}\n`)
@@ -65,7 +65,7 @@ export const alterTopicCommand = defineCommand({
       const current = topic?.partitions.length ?? 0
       if (partitionCount !== undefined && partitionCount < current) {
         throw new CommandError(
-          `topic '${args.topic}' has ${current} partitions, and partitions cannot be taken away; create a new topic to have fewer`,
+          `topic '${args.topic}' has ${current} partitions, and that number cannot be reduced: create a new topic instead`,
         )
       }
       if (changes.length > 0) {
@@ -79,7 +79,7 @@ export const alterTopicCommand = defineCommand({
       }
       if (partitionCount !== undefined && partitionCount !== current) {
         throwFirst(await createPartitions(cluster, [{ name: args.topic, partitionCount }]))
-        say(`${args.topic} now has ${partitionCount} partitions, before ${current}`)
+        say(`${args.topic} now has ${partitionCount} partitions (it had ${current})`)
       } else if (partitionCount !== undefined) {
         say(`${args.topic} already has ${current} partitions`)
       }

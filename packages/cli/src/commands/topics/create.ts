@@ -14,7 +14,12 @@ const MAX_REPLICAS = 32_767
 
 export const createTopicsCommand = defineCommand({
   positionals: {
-    topics: { type: 'string', array: true, demandOption: true, describe: 'Names of new topics' },
+    topics: {
+      type: 'string',
+      array: true,
+      demandOption: true,
+      describe: 'The names of the new topics',
+    },
   },
   options: {
     ...bootstrapOption,
@@ -22,19 +27,19 @@ export const createTopicsCommand = defineCommand({
     partitions: {
       alias: 'p',
       type: 'number',
-      describe: 'How many partitions each gets',
+      describe: 'The number of partitions',
       defaultDescription: "the cluster's num.partitions",
     },
     replicas: {
       alias: 'r',
       type: 'number',
-      describe: 'How many brokers hold each partition',
+      describe: 'The replication factor',
       defaultDescription: "the cluster's default.replication.factor",
     },
     assignment: {
       type: 'string',
       describe:
-        'Broker ids of each partition instead: 1:2,2:3 is two partitions on two brokers each',
+        "The broker ids of each partition's replicas; 1:2,2:3 means two partitions with two replicas each",
     },
     config: {
       alias: 'c',
@@ -42,15 +47,26 @@ export const createTopicsCommand = defineCommand({
       array: true,
       default: [] as string[],
       defaultDescription: 'none',
-      describe: 'A setting, NAME=VALUE (repeatable)',
+      describe: 'A setting, as NAME=VALUE (repeatable)',
       nargs: 1,
     },
-    'if-not-exists': { type: 'boolean', default: false, describe: 'No error if it exists' },
-    'dry-run': { type: 'boolean', default: false, describe: 'Only check whether it would work' },
+    'if-not-exists': {
+      type: 'boolean',
+      default: false,
+      describe: 'Succeed if the topic already exists',
+    },
+    'dry-run': {
+      type: 'boolean',
+      default: false,
+      describe: 'Validate the change without applying it',
+    },
   },
   examples: [
-    ['$0 topics create orders --partitions 6', 'one topic of six partitions'],
-    ['$0 topics create clicks -c retention.ms=3600000 -c cleanup.policy=delete', 'with settings'],
+    ['$0 topics create orders --partitions 6', 'create a topic with six partitions'],
+    [
+      '$0 topics create clicks -c retention.ms=3600000 -c cleanup.policy=delete',
+      'create a topic with settings',
+    ],
   ],
   async run({ io }, args) {
     const partitionCount =
@@ -60,7 +76,7 @@ export const createTopicsCommand = defineCommand({
     const configs = parseKeyValues(args.config, '--config')
     const assignments = args.assignment === undefined ? undefined : parseAssignment(args.assignment)
     if (assignments !== undefined && (partitionCount !== -1 || replicationFactor !== -1)) {
-      throw new UsageError('--assignment already says how many partitions and replicas there are')
+      throw new UsageError('--assignment cannot be used with --partitions or --replicas')
     }
     return await withCluster(io, args, async cluster => {
       const wanted = args.topics.map(name => ({

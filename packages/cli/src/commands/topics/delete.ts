@@ -12,17 +12,26 @@ import { printJson } from '../../output/json.ts'
 
 export const deleteTopicsCommand = defineCommand({
   positionals: {
-    topics: { type: 'string', array: true, demandOption: true, describe: 'Names of topics' },
+    topics: {
+      type: 'string',
+      array: true,
+      demandOption: true,
+      describe: 'The names of the topics',
+    },
   },
   options: {
     ...bootstrapOption,
     ...jsonOption,
     ...yesOption,
-    'if-exists': { type: 'boolean', default: false, describe: 'No error if it does not exist' },
+    'if-exists': {
+      type: 'boolean',
+      default: false,
+      describe: 'Succeed if the topic does not exist',
+    },
   },
   examples: [
-    ['$0 topics delete old-orders', 'asks for the name once more'],
-    ['$0 topics delete a b --yes', 'does not ask'],
+    ['$0 topics delete old-orders', 'delete a group, after a confirmation'],
+    ['$0 topics delete a b --yes', 'delete without a confirmation'],
   ],
   completePositional: ['topics'],
   async run({ io }, args) {
@@ -45,7 +54,7 @@ export const deleteTopicsCommand = defineCommand({
         const count = topics.reduce((sum, topic) => sum + topic.partitions.length, 0)
         const what = topics.length === 1 ? `topic '${names[0]}'` : `${topics.length} topics`
         await confirm(io, {
-          warning: `This deletes ${what} with all records in ${counted(count, 'partition')}, for good.`,
+          warning: `This permanently deletes ${what} and all records in ${counted(count, 'partition')}.`,
           expected: topics.length === 1 ? (names[0] ?? '') : `delete ${topics.length} topics`,
         })
       }

@@ -27,8 +27,8 @@ export const describeTopicsCommand = defineCommand({
       type: 'string',
       array: true,
       default: [] as string[],
-      defaultDescription: 'all, with one of the options below',
-      describe: 'Names of topics',
+      defaultDescription: 'all topics, if a filter option is given',
+      describe: 'The names of the topics',
     },
   },
   options: {
@@ -37,31 +37,31 @@ export const describeTopicsCommand = defineCommand({
     'under-replicated': {
       type: 'boolean',
       default: false,
-      describe: 'Only partitions with a replica that is not in sync',
+      describe: 'Show only partitions that have an out-of-sync replica',
     },
-    offline: { type: 'boolean', default: false, describe: 'Only partitions without a leader' },
+    offline: { type: 'boolean', default: false, describe: 'Show only partitions without a leader' },
     'under-min-isr': {
       type: 'boolean',
       default: false,
-      describe: 'Only partitions that refuse acks=all: too few replicas in sync',
+      describe: 'Show only partitions with fewer in-sync replicas than min.insync.replicas',
     },
     'at-min-isr': {
       type: 'boolean',
       default: false,
-      describe: 'Only partitions that would refuse it with one replica less',
+      describe: 'Show only partitions with exactly min.insync.replicas in-sync replicas',
     },
   },
   examples: [
-    ['$0 topics describe orders', 'its id, partitions, leaders and changed settings'],
-    ['$0 topics describe --under-replicated', 'of all topics, what is not in order'],
-    ['$0 topics describe --offline --under-min-isr --json', 'the worst, for a program'],
+    ['$0 topics describe orders', "show the topic's id, partitions, leaders and changed settings"],
+    ['$0 topics describe --under-replicated', 'list the under-replicated partitions of all topics'],
+    ['$0 topics describe --offline --under-min-isr --json', 'list the offline partitions as JSON'],
   ],
   completePositional: ['topics'],
   async run({ io }, args) {
     const filters = HEALTH_FILTERS.filter(filter => args[filter])
     if (args.topics.length === 0 && filters.length === 0) {
       throw new UsageError(
-        'say which topics, or --under-replicated, --offline, --under-min-isr or --at-min-isr',
+        'name at least one topic, or pass --under-replicated, --offline, --under-min-isr or --at-min-isr',
       )
     }
     return await withCluster(io, args, async cluster => {
@@ -157,7 +157,7 @@ async function describeAll(
           name: 'Settings',
           value:
             settings === undefined
-              ? 'not for this user, who lacks describe-configs'
+              ? 'hidden, because this user lacks the describe-configs permission'
               : settings.join(' ') || 'all at their defaults',
         },
       ]),

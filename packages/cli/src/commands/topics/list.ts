@@ -11,12 +11,12 @@ export const listTopicsCommand = defineCommand({
   options: {
     ...bootstrapOption,
     ...jsonOption,
-    internal: { type: 'boolean', default: false, describe: 'Internal topics, too' },
-    names: { type: 'boolean', default: false, describe: 'Print only names, one a line' },
+    internal: { type: 'boolean', default: false, describe: 'Include internal topics' },
+    names: { type: 'boolean', default: false, describe: 'Print only the names, one per line' },
   },
   examples: [
-    ['$0 topics list', 'the topics with their partitions and replicas'],
-    ['$0 topics list --names | xargs -n1 weir offsets', 'their names, for other commands'],
+    ['$0 topics list', 'list the topics with their partition and replica counts'],
+    ['$0 topics list --names | xargs -n1 weir offsets', 'print only the names, for use in scripts'],
   ],
   async run({ io }, args) {
     return await withCluster(io, args, async cluster => {

@@ -17,13 +17,14 @@ import { parseTopicSelection } from '../../values/key-values.ts'
 
 export const abortTransactionCommand = defineCommand({
   positionals: {
-    transaction: { type: 'string', describe: 'Transactional id whose producer is to be fenced' },
+    transaction: { type: 'string', describe: 'The transactional id of the producer to fence' },
   },
   options: {
     ...bootstrapOption,
     partition: {
       type: 'string',
-      describe: 'Instead of an id: the partition of a hanging transaction, TOPIC:PARTITION',
+      describe:
+        'The partition of a hanging transaction, as TOPIC:PARTITION, instead of a transactional id',
       requiresArg: true,
     },
     'start-offset': {
@@ -34,10 +35,10 @@ export const abortTransactionCommand = defineCommand({
     ...yesOption,
   },
   examples: [
-    ['$0 transactions abort billing-1', 'takes the transaction from its producer'],
+    ['$0 transactions abort billing-1', 'fence the producer and abort its transaction'],
     [
       '$0 transactions abort --partition orders:3 --start-offset 120',
-      'ends what no coordinator knows (see find-hanging)',
+      'abort a hanging transaction (see find-hanging)',
     ],
   ],
   completePositional: ['none'],
@@ -45,16 +46,16 @@ export const abortTransactionCommand = defineCommand({
     const { transaction, partition, yes } = args
     const startOffset = args['start-offset']
     if ((transaction === undefined) === (partition === undefined)) {
-      throw new UsageError('say which transactional id, or --partition and --start-offset')
+      throw new UsageError('give a transactional id, or --partition and --start-offset')
     }
     if ((partition === undefined) !== (startOffset === undefined)) {
-      throw new UsageError('--partition and --start-offset go together')
+      throw new UsageError('--partition and --start-offset must be used together')
     }
     return await withCluster(io, args, async cluster => {
       if (transaction !== undefined) {
         await checkKnown(cluster, transaction)
         if (!yes) {
-          const warning = `This fences the producer of '${transaction}' and aborts what it has open.`
+          const warning = `This fences the producer of '${transaction}' and aborts its open transaction.`
           await confirm(io, { warning, expected: transaction })
         }
         await fenceProducer(cluster, transaction)
@@ -79,7 +80,7 @@ export const abortTransactionCommand = defineCommand({
 async function checkKnown(cluster: Cluster, transactionalId: string): Promise<void> {
   if ((await describeTransaction(cluster, transactionalId)) !== null) return
   throw new CommandError(
-    `no coordinator knows the transactional id '${transactionalId}' ('weir transactions list' shows all)`,
+    `the transactional id '${transactionalId}' does not exist (see 'weir transactions list')`,
   )
 }
 
@@ -95,7 +96,7 @@ async function producerAt(cluster: Cluster, partition: TopicPartition, startOffs
   const found = outcome?.value?.find(each => each.transactionStartOffset === startOffset)
   if (found === undefined) {
     throw new CommandError(
-      `no transaction is open from offset ${startOffset} of ${partition.topic}-${partition.partition}`,
+      `no open transaction starts at offset ${startOffset} of ${partition.topic}-${partition.partition}`,
     )
   }
   const { producerId, producerEpoch, coordinatorEpoch } = found

@@ -19,7 +19,7 @@ export const describeTransactionsCommand = defineCommand({
     },
   },
   options: { ...bootstrapOption, ...jsonOption },
-  examples: [['$0 transactions describe billing-1', 'its producer, state and partitions']],
+  examples: [['$0 transactions describe billing-1', 'show the producer, state and partitions']],
   completePositional: ['none'],
   async run({ io }, args) {
     return await withCluster(io, args, async cluster => {
@@ -28,7 +28,7 @@ export const describeTransactionsCommand = defineCommand({
         const transaction = await describeTransaction(cluster, transactionalId)
         if (transaction === null) {
           throw new CommandError(
-            `no coordinator knows the transactional id '${transactionalId}' ('weir transactions list' shows all)`,
+            `the transactional id '${transactionalId}' does not exist (see 'weir transactions list')`,
           )
         }
         described.push(transaction)
@@ -52,7 +52,7 @@ function render(output: Output, transaction: DescribedTransaction): string {
     { name: 'Open for', value: ageMs === null ? null : formatDurationMs(ageMs) },
     { name: 'Timeout', value: formatDurationMs(transaction.timeoutMs) },
     {
-      name: transaction.state.startsWith('Prepare') ? 'Lack a marker' : 'Partitions',
+      name: transaction.state.startsWith('Prepare') ? 'Awaiting markers' : 'Partitions',
       value: partitions.map(({ topic, partition }) => `${topic}-${partition}`).join(', '),
     },
   ])

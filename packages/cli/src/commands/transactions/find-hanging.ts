@@ -22,14 +22,14 @@ export const findHangingCommand = defineCommand({
     ...jsonOption,
     'older-than': {
       type: 'string',
-      describe: 'Only transactions whose last record is older',
+      describe: 'Show only transactions whose last record is older than this',
       defaultDescription: '15m',
       requiresArg: true,
     },
   },
   examples: [
-    ['$0 transactions find-hanging', 'in all topics; exit code 1 if there is one'],
-    ['$0 transactions find-hanging orders:3', 'in one partition'],
+    ['$0 transactions find-hanging', 'search all topics; the exit code is 1 if one is found'],
+    ['$0 transactions find-hanging orders:3', 'search one partition'],
   ],
   completePositional: ['topics'],
   async run({ io }, args) {
@@ -45,7 +45,7 @@ export const findHangingCommand = defineCommand({
             })
       const rows = hanging.map(each => ({ ...each, endedBy: abortCommandOf(each) }))
       if (args.json) printJson(io, rows)
-      else if (rows.length === 0) void io.stderr.write('No transaction hangs.\n')
+      else if (rows.length === 0) void io.stderr.write('There are no hanging transactions.\n')
       else void io.stdout.write(render(io.stdout, hanging))
       return rows.length === 0 ? 0 : 1
     })
@@ -61,7 +61,7 @@ function render(output: Output, hanging: readonly OpenTransaction[]): string {
       { title: 'PARTITION', cell: row => row.partition, align: 'right' },
       { title: 'PRODUCER', cell: row => row.producer.producerId, align: 'right' },
       { title: 'EPOCH', cell: row => row.producer.producerEpoch, align: 'right' },
-      { title: 'FROM OFFSET', cell: row => row.producer.transactionStartOffset, align: 'right' },
+      { title: 'START OFFSET', cell: row => row.producer.transactionStartOffset, align: 'right' },
       {
         title: 'IDLE FOR',
         cell: row => formatDurationMs(Math.max(0, nowMs - row.producer.lastTimestampMs)),
@@ -70,5 +70,5 @@ function render(output: Output, hanging: readonly OpenTransaction[]): string {
     ],
     hanging,
   )
-  return `${table}\nTo end them:\n${hanging.map(each => `  ${abortCommandOf(each)}\n`).join('')}`
+  return `${table}\nTo abort them:\n${hanging.map(each => `  ${abortCommandOf(each)}\n`).join('')}`
 }

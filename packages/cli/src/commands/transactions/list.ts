@@ -25,17 +25,20 @@ export const listTransactionsCommand = defineCommand({
       type: 'string',
       array: true,
       choices: STATES,
-      describe: 'Only transactions in this state',
+      describe: 'Show only transactions in this state',
     },
     'older-than': {
       type: 'string',
-      describe: 'Only transactions that began longer ago, as in 5m',
+      describe: 'Show only transactions that have been open for longer than this, such as 5m',
       requiresArg: true,
     },
   },
   examples: [
-    ['$0 transactions list', 'every transactional id and its state'],
-    ['$0 transactions list --state Ongoing --older-than 5m', 'what holds up its readers'],
+    ['$0 transactions list', 'list every transactional id and its state'],
+    [
+      '$0 transactions list --state Ongoing --older-than 5m',
+      'find long transactions, which block read_committed consumers',
+    ],
   ],
   async run({ io }, args) {
     const olderThan = args['older-than']

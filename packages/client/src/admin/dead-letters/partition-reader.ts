@@ -54,7 +54,7 @@ export class PartitionReader {
     const queries = [{ ...this.#place, timestamp }]
     const [outcome] = await listOffsets(this.#cluster, queries, { isolationLevel: this.#isolation })
     if (outcome?.value != null) return outcome.value.offset
-    throw outcome?.error ?? new KafkaError('LEADER_NOT_AVAILABLE', 'no leader gave an offset')
+    throw outcome?.error ?? new KafkaError('LEADER_NOT_AVAILABLE', 'no leader returned an offset')
   }
 
   /** The chunk that covers the offset. Null if the offset is outside the log or not readable yet. */

@@ -70,8 +70,9 @@ export class Target {
       return 'the original record belongs to a transaction that was aborted or is still open'
     }
     if (hasCopy) return copy
-    if (!this.#mayRead) return `there is no copy, and reading ${this.place.topic} is not allowed`
-    return 'there is no copy, and the original record is deleted; set errors.deadletterqueue.copy.record.enable for future records'
+    if (!this.#mayRead)
+      return `the dead-letter record has no copy of the original, and this user is not authorized to read ${this.place.topic}`
+    return 'the dead-letter record has no copy of the original, which has been deleted; set errors.deadletterqueue.copy.record.enable for future records'
   }
 
   async #originalAt(

@@ -176,7 +176,7 @@ const plain = { responseTypes: [PLAIN_TYPE] } as const
 
 export const CONSUMER_ENDPOINTS: EndpointTable = {
   [`POST ${BASE}`]: {
-    summary: 'Make a consumer, which stays on this node until it is unused for five minutes',
+    summary: 'Create a consumer on this node; it is deleted after five minutes without use',
     body: {
       types: TYPES,
       isOptional: true,
@@ -194,7 +194,7 @@ export const CONSUMER_ENDPOINTS: EndpointTable = {
     handle: create,
   },
   [`DELETE ${INSTANCE}`]: {
-    summary: 'End a consumer',
+    summary: 'Delete a consumer',
     status: 204,
     async handle({ services, user, path }) {
       await services.consumers.remove(user, path('group_name'), path('instance'))
@@ -202,7 +202,7 @@ export const CONSUMER_ENDPOINTS: EndpointTable = {
     },
   },
   [`POST ${INSTANCE}/subscription`]: {
-    summary: 'Subscribe to topics, or to those that match a pattern now',
+    summary: 'Subscribe to a list of topics, or to the topics that currently match a pattern',
     body: {
       types: TYPES,
       schema: object({
@@ -230,7 +230,7 @@ export const CONSUMER_ENDPOINTS: EndpointTable = {
     },
   },
   [`POST ${INSTANCE}/assignments`]: {
-    summary: 'Read these partitions, without the group dividing them up',
+    summary: 'Assign partitions manually, without group management',
     body: PARTITIONS_BODY,
     status: 204,
     async handle(call) {
@@ -239,7 +239,7 @@ export const CONSUMER_ENDPOINTS: EndpointTable = {
     },
   },
   [`GET ${INSTANCE}/assignments`]: {
-    summary: 'The partitions that the consumer reads',
+    summary: 'The partitions that are assigned to the consumer',
     status: 200,
     response: PARTITIONS,
     ...plain,
@@ -249,7 +249,7 @@ export const CONSUMER_ENDPOINTS: EndpointTable = {
   },
   [`GET ${INSTANCE}/records`]: {
     summary:
-      'The next records, in the format of the consumer. The first call may be empty: it joins the group',
+      "Fetch records in the consumer's format. The first call joins the group and may return none",
     query: { timeout: { ...int, maximum: MAX_TIMEOUT_MS }, max_bytes: int },
     status: 200,
     response: list(RECORD),
@@ -258,7 +258,7 @@ export const CONSUMER_ENDPOINTS: EndpointTable = {
   },
   [`POST ${INSTANCE}/offsets`]: {
     summary:
-      'Commit the offsets of the last processed records, or without a body all that was read',
+      'Commit the offsets of the last processed records; without a body, commit all fetched records',
     body: { types: TYPES, schema: object({ 'offsets?': OFFSET_LIST }), isOptional: true },
     status: 200,
     response: object({}),
@@ -281,7 +281,7 @@ export const CONSUMER_ENDPOINTS: EndpointTable = {
     },
   },
   [`POST ${INSTANCE}/positions`]: {
-    summary: 'Continue at these offsets',
+    summary: 'Seek to these offsets',
     body: {
       types: TYPES,
       schema: OFFSETS,
@@ -294,7 +294,7 @@ export const CONSUMER_ENDPOINTS: EndpointTable = {
     },
   },
   [`POST ${INSTANCE}/positions/beginning`]: {
-    summary: 'Continue at the first records of these partitions',
+    summary: 'Seek to the beginning of these partitions',
     body: PARTITIONS_BODY,
     status: 204,
     async handle(call) {
@@ -303,7 +303,7 @@ export const CONSUMER_ENDPOINTS: EndpointTable = {
     },
   },
   [`POST ${INSTANCE}/positions/end`]: {
-    summary: 'Continue behind the last records of these partitions',
+    summary: 'Seek to the end of these partitions',
     body: PARTITIONS_BODY,
     status: 204,
     async handle(call) {

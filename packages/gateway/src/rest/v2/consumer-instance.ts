@@ -366,7 +366,7 @@ function sizeOf({ key, value }: ConsumerRecord): number {
 function failureAt({ topic, partition, offset }: ConsumerRecord, error: unknown): unknown {
   const known = restErrorOf(error)
   if (known === null) return error
-  const message = `${topic}-${partition} at offset ${offset}: ${known.message}. To skip it, set the position behind it`
+  const message = `${topic}-${partition} at offset ${offset}: ${known.message}. To skip it, seek past it`
   return new RestError(known.status, known.code, message)
 }
 
@@ -374,6 +374,6 @@ function exclusive(): RestError {
   return new RestError(
     409,
     EXCLUSIVE,
-    'subscribed topics and assigned partitions exclude each other',
+    'a consumer cannot both subscribe to topics and assign partitions',
   )
 }

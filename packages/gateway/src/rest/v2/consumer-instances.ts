@@ -33,12 +33,16 @@ export class ConsumerInstances {
     settings: ConsumerSettings,
   ): string {
     if (this.#instances.size >= MAX_INSTANCES) {
-      throw new RestError(503, 50003, `there are ${MAX_INSTANCES} consumers already: delete some`)
+      throw new RestError(
+        503,
+        50003,
+        `the limit of ${MAX_INSTANCES} consumers is reached: delete unused consumers`,
+      )
     }
     const id = name ?? `rest-consumer-${randomUuid(this.#env.random)}`
     const key = keyOf(groupId, id)
     if (this.#instances.has(key)) {
-      throw new RestError(409, NAME_TAKEN, `group '${groupId}' has a consumer '${id}' already`)
+      throw new RestError(409, NAME_TAKEN, `group '${groupId}' already has a consumer '${id}'`)
     }
     this.#instances.set(key, new ConsumerInstance(user, groupId, settings, this.#buffers))
     this.#checkLater()
@@ -83,7 +87,7 @@ export class ConsumerInstances {
     for (const [key, instance] of this.#instances) {
       if (instance.isBusy || nowMs - instance.usedMs < IDLE_MS) continue
       this.#instances.delete(key)
-      this.#env.log.background(instance.close(), 'the end of an idle REST consumer')
+      this.#env.log.background(instance.close(), 'closing an idle REST consumer')
     }
   }
 }

@@ -50,7 +50,7 @@ export async function encodePlain(
   if (value === null) return null
   if (format === 'json') return Buffer.concat(await slices.print(value))
   const bytes = binaryOf(value)
-  if (bytes === null) throw badRequest('keys and values of the format binary are base64')
+  if (bytes === null) throw badRequest('keys and values in the binary format must be base64')
   return bytes
 }
 

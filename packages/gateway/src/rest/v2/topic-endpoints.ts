@@ -180,7 +180,7 @@ const BODY = { types: [...FORMAT_TYPES, PLAIN_TYPE], limits: PRODUCE_LIMITS, exa
 
 export const V2_TOPIC_ENDPOINTS: EndpointTable = {
   'GET /topics': {
-    summary: 'The names of the topics that the user may see',
+    summary: 'The names of the topics that the user is authorized to describe',
     status: 200,
     response: list(text),
     responseTypes: [PLAIN_TYPE],
@@ -201,7 +201,7 @@ export const V2_TOPIC_ENDPOINTS: EndpointTable = {
     },
   },
   'POST /topics/{topic_name}': {
-    summary: 'Produce records in the format that the Content-Type names, binary as base64',
+    summary: 'Produce records in the format of the Content-Type; binary data is base64',
     body: { ...BODY, schema: newRecords(true) },
     ...PRODUCE,
     handle: async call => await produce(call),
@@ -227,7 +227,7 @@ export const V2_TOPIC_ENDPOINTS: EndpointTable = {
     handle: async call => await produce(call, (await partitionOf(call)).partitionIndex),
   },
   'GET /topics/{topic_name}/partitions/{partition_id}/offsets': {
-    summary: 'The first offset of a partition, and the one behind its last record',
+    summary: 'The start and end offset of a partition',
     status: 200,
     response: object({ beginning_offset: long, end_offset: long }),
     responseTypes: [PLAIN_TYPE],

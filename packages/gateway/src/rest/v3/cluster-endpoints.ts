@@ -43,7 +43,7 @@ async function brokersOf(call: RestCall) {
 
 export const CLUSTER_ENDPOINTS: EndpointTable = {
   'GET /v3/clusters': {
-    summary: 'The cluster of this node, which is the only one in the list',
+    summary: "A list that contains this node's cluster",
     status: 200,
     response: listSchema(CLUSTER),
     handle: async call => listed(call, 'KafkaClusterList', [await clusterOf(call)]),

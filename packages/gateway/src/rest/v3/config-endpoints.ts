@@ -96,13 +96,13 @@ export const CONFIG_ENDPOINTS: EndpointTable = {
       await change(call, [{ name: call.path('name'), value: textIn(call.body, 'value') ?? '' }]),
   },
   'DELETE /v3/clusters/{cluster_id}/topics/{topic_name}/configs/{name}': {
-    summary: 'Set a setting of a topic back to its default',
+    summary: 'Reset a setting of a topic to its default',
     status: 204,
     handle: async call =>
       await change(call, [{ name: call.path('name'), value: null, operation: 'delete' }]),
   },
   'POST /v3/clusters/{cluster_id}/topics/{topic_name}/configs:alter': {
-    summary: 'Change several settings of a topic, all or none',
+    summary: 'Change several settings of a topic atomically',
     body: { schema: CHANGES, example: { data: [{ name: 'retention.ms', value: '3600000' }] } },
     status: 204,
     async handle(call) {

@@ -176,7 +176,7 @@ const BASE = '/v3/clusters/{cluster_id}/consumer-groups'
 
 export const GROUP_ENDPOINTS: EndpointTable = {
   [`GET ${BASE}`]: {
-    summary: 'The consumer groups that the user may see',
+    summary: 'The consumer groups that the user is authorized to describe',
     status: 200,
     response: listSchema(GROUP),
     async handle(call) {
@@ -216,7 +216,7 @@ export const GROUP_ENDPOINTS: EndpointTable = {
     },
   },
   [`GET ${BASE}/{consumer_group_id}/lags`]: {
-    summary: 'How far a consumer group is behind, for each partition',
+    summary: 'The lag of a consumer group in each partition',
     status: 200,
     response: listSchema(LAG),
     handle: async call =>
@@ -227,7 +227,7 @@ export const GROUP_ENDPOINTS: EndpointTable = {
       ),
   },
   [`GET ${BASE}/{consumer_group_id}/lags/{topic_name}/partitions/{partition_id}`]: {
-    summary: 'How far a consumer group is behind in a partition',
+    summary: 'The lag of a consumer group in one partition',
     status: 200,
     response: LAG,
     async handle(call) {
@@ -239,7 +239,7 @@ export const GROUP_ENDPOINTS: EndpointTable = {
     },
   },
   [`GET ${BASE}/{consumer_group_id}/lag-summary`]: {
-    summary: 'How far a consumer group is behind in all, and where most',
+    summary: 'The total and maximum lag of a consumer group',
     status: 200,
     response: LAG_SUMMARY,
     handle: lagSummary,

@@ -11,7 +11,9 @@ const PART: JsonSchema = {
   type: ['object', 'null'],
   properties: {
     type: oneOf('BINARY', 'JSON', 'STRING', 'AVRO', 'JSONSCHEMA', 'PROTOBUF'),
-    data: { description: 'Base64 for BINARY, a text for STRING, any JSON for the others' },
+    data: {
+      description: 'Base64 for BINARY, a string for STRING, and any JSON value for the other types',
+    },
     schema_id: int,
     schema: text,
     subject: text,
@@ -90,7 +92,7 @@ const BASE = '/v3/clusters/{cluster_id}/topics/{topic_name}'
 export const RECORD_ENDPOINTS: EndpointTable = {
   [`POST ${BASE}/records`]: {
     summary:
-      'Produce a record, or any number of them: objects one after the other, with a report on each in the same order. The status is 200 even if records fail',
+      'Produce one record, or a stream of JSON objects. The response has a delivery report for each record, in order. The status is 200 even if records fail',
     body: {
       schema: object(RECORD_MEMBERS),
       isStreamed: true,
@@ -101,7 +103,7 @@ export const RECORD_ENDPOINTS: EndpointTable = {
     handle: produceStream,
   },
   [`POST ${BASE}/records:batch`]: {
-    summary: 'Produce up to 1,000 records and learn which of them failed',
+    summary: 'Produce up to 1,000 records; the response lists successes and failures',
     body: {
       schema: object({
         entries: {

@@ -233,7 +233,9 @@ function timestampOf(record: JsonObject): number | undefined {
         : -1
       : Number(time.seconds) * 1_000 + Math.floor(time.nanos / NANOS_PER_MS)
   if (Number.isInteger(timeMs) && timeMs >= 0 && timeMs < MAX_TIME_MS) return timeMs
-  throw badRequest("'timestamp' is neither a time as 2026-01-31T12:00:00Z nor milliseconds")
+  throw badRequest(
+    "'timestamp' is neither a time such as 2026-01-31T12:00:00Z nor milliseconds since 1970",
+  )
 }
 
 function headersOf(headers: JsonValue | undefined): { key: string; value: Buffer | null }[] {

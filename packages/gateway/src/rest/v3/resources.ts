@@ -50,5 +50,5 @@ export async function checkCluster({ user, path }: RestCall): Promise<void> {
   if (cluster.clusterId === null) await cluster.refreshMetadata([])
   const wanted = path('cluster_id')
   if (cluster.clusterId === wanted) return
-  throw notFound(`there is no cluster '${wanted}' here, only '${cluster.clusterId}'`)
+  throw notFound(`cluster '${wanted}' was not found: this cluster's id is '${cluster.clusterId}'`)
 }

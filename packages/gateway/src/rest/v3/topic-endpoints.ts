@@ -136,7 +136,7 @@ async function createTopic(call: RestCall) {
 
 export const TOPIC_ENDPOINTS: EndpointTable = {
   'GET /v3/clusters/{cluster_id}/topics': {
-    summary: 'The topics that the user may see',
+    summary: 'The topics that the user is authorized to describe',
     status: 200,
     response: listSchema(TOPIC),
     async handle(call) {
@@ -149,7 +149,7 @@ export const TOPIC_ENDPOINTS: EndpointTable = {
     },
   },
   'POST /v3/clusters/{cluster_id}/topics': {
-    summary: 'Create a topic, or with validate_only see whether it could be created',
+    summary: 'Create a topic, or only validate the request with validate_only',
     body: { schema: NEW_TOPIC, example: { topic_name: 'orders', partitions_count: 3 } },
     status: 201,
     response: TOPIC,
