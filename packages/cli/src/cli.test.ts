@@ -71,7 +71,7 @@ t.test('bad usage: exit code 2, one sentence, and where to read on', async t => 
     [['consume', 't', '-g', 'g', '--from', '5'], /--from must be earliest or latest/],
     [['produce', 't', '-z', 'zip'], /compression.*choose from|compression/],
     [['groups', 'reset-offsets', 'g', 't'], /give the new position/],
-    [['configs', 'get', 'orders'], /'orders' has no settings/],
+    [['configs', 'get', 'orders'], /'orders' is not a resource with settings/],
     [['completion', 'tcsh'], /shell.*tcsh|tcsh/],
     [['topics', 'describe'], /name at least one topic, or pass --under-replicated/],
     [['reassign', 'move'], /give exactly one of these: topics, --all or --plan/],
@@ -111,7 +111,7 @@ t.test('a broker that is not there: exit code 1 and what to do', async t => {
     t.equal(code, 1, words.join(' '))
     t.equal(
       err,
-      "weir: cannot connect to 127.0.0.1:1: the connection was refused. Start a broker with 'weir start', or name another address with --bootstrap.\n",
+      "weir: cannot connect to 127.0.0.1:1: connection refused. Start a broker with 'weir start', or name another address with --bootstrap.\n",
     )
   }
 })
@@ -130,7 +130,7 @@ t.test('weir bench says when there is no broker, or no process to measure', asyn
   }
   const unmeasured = await weir('bench', 'produce-one', '--pid', '99999999')
   t.equal(unmeasured.code, 2)
-  t.match(unmeasured.err, /--pid: there is no process 99999999 here/)
+  t.match(unmeasured.err, /--pid: there is no process 99999999 on this machine/)
 })
 
 t.test('the doctor names the hop that fails', async t => {

@@ -20,7 +20,7 @@ t.test('whoever may not do something is told how to find the missing ACL', async
   )
   t.match(
     describeFailure(error),
-    /^group 'g': Group authorization failed; 'weir acls suggest USER'/,
+    /^group 'g': Group authorization failed; .* 'weir acls suggest USER'/,
   )
   t.match(
     describeFailure(new KafkaError('SECURITY_DISABLED', 'No Authorizer is configured')),

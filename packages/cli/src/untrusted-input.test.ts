@@ -40,5 +40,5 @@ t.test("the command's own colours pass, and those of the data do not", async t =
 t.test('a file that is too large is refused with the limit', async t => {
   const path = join(t.testdir({ 'large.json': '' }), 'large.json')
   truncateSync(path, 300 * 1024 * 1024)
-  t.throws(() => readText(path), /larger than \d+ bytes/)
+  t.throws(() => readText(path), /larger than the limit of \d+ bytes/)
 })

@@ -26,8 +26,8 @@ t.test('a file of the days of ZooKeeper is taken, with one warning for all that 
   t.equal(settings.get('node.id'), 0)
   t.equal(settings.get('num.partitions'), 3)
   t.same(warnings, [
-    'zookeeper.connect, log.message.format.version, inter.broker.protocol.version, ' +
-      'ignoring obsolete settings: confluent.license.topic.replication.factor (f)',
+    'ignoring obsolete settings: zookeeper.connect, log.message.format.version, inter.broker.protocol.version, ' +
+      'confluent.license.topic.replication.factor (f)',
   ])
   t.end()
 })
@@ -82,7 +82,7 @@ t.test('the environment of the container images counts, below our own variables'
   t.equal(settings.get('log.retention.hours'), 24)
   t.equal(settings.get('max.connections'), 6)
   t.same(settings.get('listeners'), ['PLAINTEXT://127.0.0.1:9092'])
-  t.match(warnings, [/^KAFKA_JMX_OPTS: .* WEIR_NUM_PARTITIONS/, /^ignoring obsolete settings: zookeeper\.connect/])
+  t.match(warnings, [/: KAFKA_JMX_OPTS\. .* WEIR_NUM_PARTITIONS/, /^ignoring obsolete settings: zookeeper\.connect/])
   t.equal(warnings.length, 2)
   t.end()
 })

@@ -160,7 +160,7 @@ const WRONG: [string, Parameters<typeof loadSettings>[0], RegExp][] = [
   [
     'a listener with encryption',
     { assignments: ['listeners=SSL://:9093'] },
-    /listener SSL speaks SSL, but ssl\.keystore\.location names no certificate/,
+    /listener SSL uses SSL, but ssl\.keystore\.location names no certificate/,
   ],
   [
     'a setting that no listener has',
@@ -212,7 +212,7 @@ const WRONG: [string, Parameters<typeof loadSettings>[0], RegExp][] = [
   [
     'a session shorter than its heartbeat',
     { assignments: ['broker.session.timeout.ms=100'] },
-    /broker\.heartbeat\.interval\.ms \(300\) has to be below/,
+    /broker\.heartbeat\.interval\.ms \(300\) must be below/,
   ],
   ['a bad voter', { assignments: ['controller.quorum.voters=localhost:1'] }, /not ID@HOST:PORT/],
   [
@@ -251,7 +251,7 @@ t.test('what has no effect only warns, and not when it says the default', t => {
     environment: { WEIR_BOOTSTRAP: 'a:1', WEIR_REGISTRY: 'b', WEIR_NUM_PARTITION: '1' },
   })
   t.equal(warnings.length, 2)
-  t.match(warnings[0], /WEIR_NUM_PARTITION is no setting, did you mean WEIR_NUM_PARTITIONS\?/)
+  t.match(warnings[0], /WEIR_NUM_PARTITION is not a setting, did you mean WEIR_NUM_PARTITIONS\?/)
   t.match(warnings[1], /^queued\.max\.requests has no effect: a broker runs on one event loop/)
   t.end()
 })

@@ -122,7 +122,7 @@ t.test(
     await pass(clock, 2_999)
     t.equal(login.refusalOf(PRODUCE, 9), null)
     await pass(clock, 1)
-    t.match(login.refusalOf(PRODUCE, 9), /the session has ended/)
+    t.match(login.refusalOf(PRODUCE, 9), /the session expired/)
     t.equal(login.refusalOf(HANDSHAKE, 1), null)
 
     const brief = connect({ maxSessionMs: 3_000 })

@@ -88,7 +88,7 @@ t.test(
       await cluster.complete(cluster.starting(id, [...settings, ...other]))
       await cluster.stop(id)
       const message = await refusal(cluster, cluster.starting(id, settings))
-      t.match(message, `node ${id} belongs to cluster ${clusterId}, node `)
+      t.match(message, `node ${id} belongs to cluster ${clusterId}, but node `)
       t.match(warnings(cluster), `node ${id} belongs to cluster ${clusterId}`)
       // With its own list it is at home.
       await cluster.complete(cluster.starting(id, [...settings, ...other]))

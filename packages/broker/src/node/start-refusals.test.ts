@@ -67,7 +67,7 @@ t.test('directories of two clusters are refused', async t => {
     await node.stop()
   }
   const message = await refusal(sim, [listen(9092), dirs('/one,/two')])
-  t.match(message, /\/two\/meta\.properties belongs to cluster .*, but \/one to cluster/)
+  t.match(message, /\/two\/meta\.properties belongs to cluster .*, but \/one belongs to cluster/)
 })
 
 t.test('a node does not begin anew while its metadata is elsewhere', async t => {

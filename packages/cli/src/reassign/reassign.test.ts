@@ -36,9 +36,9 @@ t.test('what is no plan is refused with the entry', t => {
   const good = '{"topic":"t","partition":0,"replicas":[1]}'
   const cases: readonly (readonly [string, RegExp])[] = [
     ['{', /the plan is not JSON/],
-    ['null', /names no partitions/],
+    ['null', /lists no partitions/],
     ['{"version":2,"partitions":[]}', /has version 2/],
-    [entry(''), /names no partitions/],
+    [entry(''), /lists no partitions/],
     [entry(`${good},{}`), /entry 2 of the plan is not/],
     [entry('{"topic":"t","partition":0,"replicas":[]}'), /entry 1/],
     [entry('{"topic":"t","partition":-1,"replicas":[1]}'), /entry 1/],

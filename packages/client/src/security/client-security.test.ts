@@ -20,8 +20,8 @@ t.test('what a client cannot honour is refused, and no message has the password'
   const sasl = { 'security.protocol': 'SASL_SSL', 'sasl.jaas.config': JAAS }
   const refused: [string, Record<string, string>, RegExp][] = [
     ['an unknown protocol', { 'security.protocol': 'TLS' }, /'TLS' is not supported: use one of PLAINTEXT, SSL/],
-    ['Kerberos, the default', sasl, /sasl\.mechanism GSSAPI is not supported PLAIN/],
-    ['no user', { ...sasl, 'sasl.mechanism': 'PLAIN', 'sasl.jaas.config': '' }, /takes username/],
+    ['Kerberos, the default', sasl, /sasl\.mechanism GSSAPI is not supported: use PLAIN/],
+    ['no user', { ...sasl, 'sasl.mechanism': 'PLAIN', 'sasl.jaas.config': '' }, /needs username/],
     [
       'a broken configuration',
       { ...sasl, 'sasl.mechanism': 'PLAIN', 'sasl.jaas.config': JAAS.slice(0, -1) },

@@ -40,7 +40,7 @@ t.test('an export without the records of a partition does not look like a whole 
   }
   const peers = {
     ask: async () => {
-      throw new Error('node 2 does not respond')
+      throw new Error('node 2 does not answer')
     },
   }
   const query = new Map([['format', 'csv']])

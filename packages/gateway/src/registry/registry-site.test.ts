@@ -290,7 +290,7 @@ t.test('the policy LENIENT lets open objects get properties', async t => {
   await post('a')
   t.match(await post('a', 'b'), { status: 409 })
   const policy = (compatibilityPolicy: string) => ask('PUT', '/config/a', { compatibilityPolicy })
-  t.match(await policy('soft'), { status: 422, body: { message: /only STRICT and LENIENT/ } })
+  t.match(await policy('soft'), { status: 422, body: { message: /use one of STRICT and LENIENT/ } })
   await policy('lenient')
   t.match(await post('a', 'b'), { status: 200 })
 })

@@ -66,7 +66,7 @@ t.test('what Java refuses is refused, with a reason', async t => {
     [record([field(['int', 'int'])]), /'int' twice/],
     [record([field([['int']])]), /directly contain another union/],
     [{ type: 'enum', name: 'e', symbols: ['a b'] }, /symbol 'a b'/],
-    [{ type: 'enum', name: 'e', symbols: ['A'], default: 'B' }, /none of its symbols/],
+    [{ type: 'enum', name: 'e', symbols: ['A'], default: 'B' }, /not one of its symbols/],
     [{ type: 'fixed', name: 'h', size: -1 }, /no valid size/],
     [{ type: 'record', name: '1r', fields: [] }, /not a valid name/],
     [{ type: 'array' }, /without 'items'/],

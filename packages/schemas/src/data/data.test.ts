@@ -164,7 +164,7 @@ t.test('a JSON Schema is checked keyword by keyword', async t => {
     [{ patternProperties: { '^x': { type: 'string' } } }, { x1: 1 }, /^x1: 1 is not of type/],
     [{ items: { enum: ['a', 'b'] } }, ['a', 'c'], /^1: "c" is not "a" or "b"/],
     [{ uniqueItems: true }, [1, 1], /twice/],
-    [{ oneOf: [{ minimum: 1 }, { maximum: 5 }] }, 3, /fits 2 schemas of oneOf/],
+    [{ oneOf: [{ minimum: 1 }, { maximum: 5 }] }, 3, /matches 2 schemas of oneOf/],
     [{ if: { const: 1 }, else: { const: 2 } }, 3, /is not 2/],
     [{ maxLength: 2 }, '\u{1f600}\u{1f600}', null],
     [{ multipleOf: 0.1 }, 0.3, null],
