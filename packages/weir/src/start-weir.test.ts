@@ -85,7 +85,7 @@ t.test('options, settings and filters that were mistyped are told', async t => {
     [{ brokers: '3' }, /brokers must be 1 or 3, not "3"/],
     [null, /startWeir takes an object with options, not null/],
     [{ topics: 'orders' }, /topics must be an array of names or objects, not "orders"/],
-    [{ topics: [{ topic: 'orders' }] }, /a topic has no option 'topic': there are name, /],
+    [{ topics: [{ topic: 'orders' }] }, /a topic has no option 'topic': choose from name, /],
     [{ topics: [{ partitions: 3 }] }, /a topic needs a name: \{"partitions":3\}/],
     [{ topics: [{ name: 'a', partitions: '3' }] }, /topic 'a': partitions must be a whole number/],
     [{ clock: 'manuel' }, /clock must be 'system' or 'manual', not "manuel"/],

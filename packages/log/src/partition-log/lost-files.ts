@@ -13,7 +13,7 @@ export function replaceLostFiles(state: LogState): Promise<boolean> {
       if (segment.writtenBytes === 0 || state.isGone) continue
       const path = segmentPath(state.directory, segment.baseOffset) + LOG_SUFFIX
       if ((await disk.stat(path)) !== null) continue
-      log.error('a segment file was deleted by somebody else', { path })
+      log.error('a segment file was deleted by another process', { path })
       await (await disk.open(path, 'write')).close()
       hasReplaced = true
     }

@@ -104,7 +104,7 @@ function addressOf({ host, port }: DescribedNode): string | null {
 
 function stateOf({ isFenced, isActiveController }: DescribedNode): string {
   const states = isFenced === null ? [] : [isFenced ? 'fenced' : 'active']
-  if (isActiveController) states.push('controls')
+  if (isActiveController) states.push('quorum leader')
   return states.join(', ')
 }
 
