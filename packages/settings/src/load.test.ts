@@ -40,16 +40,15 @@ t.test('settings that were replaced are taken as their successors, unless those 
   t.match(warnings[0], /^host\.name, port, advertised\.host\.name: .* treated as listeners=PLAIN/)
   const both = loadSettings(file('listeners=PLAINTEXT://:9092', 'port=1'))
   t.same(both.settings.get('listeners'), ['PLAINTEXT://:9092'])
-  t.match(
-    both.warnings[0],
-    /^port: from an older Kafka release, ignored because listeners is set/,
-  )
+  t.match(both.warnings[0], /^port: from an older Kafka release, ignored because listeners is set/)
   t.end()
 })
 
 t.test('a name that nobody knows is a warning in a file, and an error where it is typed', t => {
   const { warnings } = loadSettings(file('event.logger.exporter=1'))
-  t.match(warnings, [/^event\.logger\.exporter is not a setting of Kafka or Weir and is ignored.* \(f:1\)$/])
+  t.match(warnings, [
+    /^event\.logger\.exporter is not a setting of Kafka or Weir and is ignored.* \(f:1\)$/,
+  ])
   t.throws(
     () => loadSettings({ assignments: ['event.logger.exporter=1'] }),
     /unknown setting event/,
@@ -82,7 +81,10 @@ t.test('the environment of the container images counts, below our own variables'
   t.equal(settings.get('log.retention.hours'), 24)
   t.equal(settings.get('max.connections'), 6)
   t.same(settings.get('listeners'), ['PLAINTEXT://127.0.0.1:9092'])
-  t.match(warnings, [/: KAFKA_JMX_OPTS\. .* WEIR_NUM_PARTITIONS/, /^ignoring obsolete settings: zookeeper\.connect/])
+  t.match(warnings, [
+    /: KAFKA_JMX_OPTS\. .* WEIR_NUM_PARTITIONS/,
+    /^ignoring obsolete settings: zookeeper\.connect/,
+  ])
   t.equal(warnings.length, 2)
   t.end()
 })
@@ -169,7 +171,9 @@ t.test('-1 is no limit, and a pause of 0 ms does not keep a loop busy', t => {
   })
   t.equal(settings.get('connections.max.idle.ms'), Number.POSITIVE_INFINITY)
   t.equal(settings.get('log.flush.offset.checkpoint.interval.ms'), 100)
-  t.match(warnings, [/^log\.flush\.offset\.checkpoint\.interval\.ms=0 is raised to the minimum of 100 ms/])
+  t.match(warnings, [
+    /^log\.flush\.offset\.checkpoint\.interval\.ms=0 is raised to the minimum of 100 ms/,
+  ])
   t.end()
 })
 

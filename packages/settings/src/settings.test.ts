@@ -525,7 +525,9 @@ t.test('a node says what strangers may do, and what its own kind may not', t => 
   const acls = 'authorizer.class.name=weir.authorizer'
   const several = 'controller.quorum.voters=1@a:1,2@b:1'
   t.same(told(), [])
-  t.match(told(everywhere), [/^no authentication is required on 0\.0\.0\.0:9092 and 0\.0\.0\.0:10092, so anyone/])
+  t.match(told(everywhere), [
+    /^no authentication is required on 0\.0\.0\.0:9092 and 0\.0\.0\.0:10092, so anyone/,
+  ])
   t.same(told(everywhere, acls), [], 'ACLs decide')
   const http = 'weir.http.listen=0.0.0.0:8080'
   t.match(told(http), [/^the web console at 0\.0\.0\.0:8080/])
@@ -537,10 +539,16 @@ t.test('a node says what strangers may do, and what its own kind may not', t => 
     /^no authentication is required/,
     /^nodes do not authenticate on listeners CONTROLLER and PLAINTEXT, and User:ANONYMOUS is a super user/,
   ])
-  t.match(told(acls, several), [/^nodes do not authenticate .* so their requests to each other are denied$/])
+  t.match(told(acls, several), [
+    /^nodes do not authenticate .* so their requests to each other are denied$/,
+  ])
   const open = 'allow.everyone.if.no.acl.found=true'
-  t.match(told(acls, open, several), [/ so their requests to each other are denied once the cluster has an ACL$/])
-  t.match(told(acls, 'process.roles=controller', 'listeners=CONTROLLER://:1'), [/to each other are denied/])
+  t.match(told(acls, open, several), [
+    / so their requests to each other are denied once the cluster has an ACL$/,
+  ])
+  t.match(told(acls, 'process.roles=controller', 'listeners=CONTROLLER://:1'), [
+    /to each other are denied/,
+  ])
   const certificates = [
     'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL,INSIDE:SSL',
     'listeners=PLAINTEXT://127.0.0.1:1,INSIDE://:2,CONTROLLER://:3',

@@ -90,7 +90,10 @@ t.test('a certificate that is for another host than clients are told is named', 
   const asTold = { isAsReached: false }
   t.equal(ofNames.hostProblem('kafka.example', asTold), null)
   t.equal(ofNames.hostProblem('kafka.wild.example', asTold), null)
-  t.match(ofNames.hostProblem('10.0.0.1', asTold), /advertised as 10\.0\.0\.1, .* for kafka\.example, /)
+  t.match(
+    ofNames.hostProblem('10.0.0.1', asTold),
+    /advertised as 10\.0\.0\.1, .* for kafka\.example, /,
+  )
   t.match(ofNames.hostProblem('kafka1', { isAsReached: true }), /advertised as kafka1, /)
   t.same(warnings, [], 'it lives for days, and has just begun')
   const old = { fromMs: Date.now() - 6 * DAY_MS, days: 7 }

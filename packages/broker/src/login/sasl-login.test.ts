@@ -85,7 +85,11 @@ t.test('a refusal comes late, says why, and ends the connection', async t => {
     isAnswered = true
     return each
   })
-  t.match(login.refusalOf(AUTHENTICATE, 1), /authentication failed/, 'there is no second guess meanwhile')
+  t.match(
+    login.refusalOf(AUTHENTICATE, 1),
+    /authentication failed/,
+    'there is no second guess meanwhile',
+  )
   await pass(clock, 99)
   t.notOk(isAnswered)
   t.same(ended, [])

@@ -39,7 +39,10 @@ t.test('a node whose list of voters differs is refused', async t => {
     cluster,
     cluster.starting(3, [`controller.quorum.voters=${list}`, 'process.roles=broker,controller']),
   )
-  t.match(message, /node \d has the voters 1, 2(, 3)?, but node \d has the voters 1, 2(, 3)?: give all/)
+  t.match(
+    message,
+    /node \d has the voters 1, 2(, 3)?, but node \d has the voters 1, 2(, 3)?: give all/,
+  )
   t.match(warnings(cluster), /has the voters 1, 2, 3/)
   // With the right list, and no role of its own in it, it is welcome.
   const mended = await cluster.complete(cluster.starting(3, ['process.roles=broker']))

@@ -152,7 +152,10 @@ t.test('JSON becomes a record with all digits and the time that it says', async 
   for (const text of ['"timestamp":"2026-01-31"', '"partition":1.5', '"partition":-2']) {
     t.throws(() => place(text), /the (timestamp|partition) in line 3 has to be a/, text)
   }
-  t.throws(() => parseJsonRecord('{"valueBase64":"hello"}', 3), /valueBase64 in line 3 is not a base64 string/)
+  t.throws(
+    () => parseJsonRecord('{"valueBase64":"hello"}', 3),
+    /valueBase64 in line 3 is not a base64 string/,
+  )
   t.match(parseJsonRecord('{"valueBase64":"AA\\nEC"}', 3), { value: Buffer.from([0, 1, 2]) })
 })
 

@@ -19,7 +19,11 @@ const of = (settings: Record<string, string>): ClientSecurity =>
 t.test('what a client cannot honour is refused, and no message has the password', t => {
   const sasl = { 'security.protocol': 'SASL_SSL', 'sasl.jaas.config': JAAS }
   const refused: [string, Record<string, string>, RegExp][] = [
-    ['an unknown protocol', { 'security.protocol': 'TLS' }, /'TLS' is not supported: use one of PLAINTEXT, SSL/],
+    [
+      'an unknown protocol',
+      { 'security.protocol': 'TLS' },
+      /'TLS' is not supported: use one of PLAINTEXT, SSL/,
+    ],
     ['Kerberos, the default', sasl, /sasl\.mechanism GSSAPI is not supported: use PLAIN/],
     ['no user', { ...sasl, 'sasl.mechanism': 'PLAIN', 'sasl.jaas.config': '' }, /needs username/],
     [
@@ -38,11 +42,7 @@ t.test('what a client cannot honour is refused, and no message has the password'
       /cannot load/,
     ],
     ['no token', { ...sasl, 'sasl.mechanism': 'OAUTHBEARER' }, /token\.endpoint\.url/],
-    [
-      'old TLS',
-      { 'security.protocol': 'SSL', 'ssl.enabled.protocols': 'TLSv1' },
-      /only TLSv1\.2/,
-    ],
+    ['old TLS', { 'security.protocol': 'SSL', 'ssl.enabled.protocols': 'TLSv1' }, /only TLSv1\.2/],
   ]
   for (const [name, settings, message] of refused) {
     t.throws(() => of(settings), { kind: 'security', message }, name)

@@ -176,7 +176,9 @@ t.test('headers tell the time, or what is wrong with them', async t => {
   t.match(timeOf({ 'weir-delay-ms': '-1' }), { message: /'-1' is not a number of milliseconds/ })
   t.match(timeOf({ 'weir-cron': '0 0 30 2 *' }), { message: /that matches any time/ })
   t.match(timeOf({ 'weir-cron': '* * * * *', 'weir-time-zone': 'Mars' }), { message: /'Mars'/ })
-  t.match(timeOf({ 'weir-delay-ms': '1', 'weir-cron': '* * * * *' }), { message: /cannot be used together/ })
+  t.match(timeOf({ 'weir-delay-ms': '1', 'weir-cron': '* * * * *' }), {
+    message: /cannot be used together/,
+  })
 })
 
 t.test('the time of plain records is read from their bytes, and is the same', async t => {

@@ -272,7 +272,10 @@ t.test('replicas move while a broker is dead', async t => {
     { code: 0, err: /Started to reassign 1 partition/ },
     'a dead broker is replaced',
   )
-  t.match(await run(['reassign', 'verify', '--wait']), { code: 0, out: /No reassignments are in progress/ })
+  t.match(await run(['reassign', 'verify', '--wait']), {
+    code: 0,
+    out: /No reassignments are in progress/,
+  })
 })
 
 t.test('a move of a partition without a leader names the broker to start', async t => {

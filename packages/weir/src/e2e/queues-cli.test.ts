@@ -30,7 +30,10 @@ t.test('a queue is made, looked into, paused, purged, and its dead letters go ba
   // Until the broker hears that the dead letter is in its topic, it counts there and here.
   await until(async () => (await listed()).setAside === 0)
   t.match(await listed(), { topic: 'mails', waiting: 3, held: 0, retrying: 0, dead: 1 })
-  t.match(await ok('queues', 'list'), /^GROUP +TOPIC +WAITING +ACQUIRED.*\nmails +mails +3 +0 +0 +1 /)
+  t.match(
+    await ok('queues', 'list'),
+    /^GROUP +TOPIC +WAITING +ACQUIRED.*\nmails +mails +3 +0 +0 +1 /,
+  )
   const tenants = await ok('queues', 'list', 'mails', '--by', 'tenant')
   t.match(tenants, /\nmails +a +2 +0 +0\nmails +b +1 +0 +0\n$/)
   t.match(
@@ -122,7 +125,11 @@ t.test('what cannot be done is said', async t => {
     code: 1,
     err: /did you mean 'weir.share.order'/,
   })
-  t.match(await run(['queues', 'pause', 'mails', '--tenant', 'a,b']), { err: /cannot be written in/ })
-  t.match(await run(['queues', 'redrive', 'mails', '--rate', '0']), { err: /--rate must be a number/ })
+  t.match(await run(['queues', 'pause', 'mails', '--tenant', 'a,b']), {
+    err: /cannot be written in/,
+  })
+  t.match(await run(['queues', 'redrive', 'mails', '--rate', '0']), {
+    err: /--rate must be a number/,
+  })
   t.match(await run(['queues', 'explain', 'plain', '0', '0']), { err: /no share group consumes/ })
 })

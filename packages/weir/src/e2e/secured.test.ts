@@ -263,7 +263,10 @@ t.test('commands tell a user with few rights what they cannot tell', SLOW, async
     out: /^User:system:serviceaccount:shop:app may read/,
   })
   await root('acls', 'add', 'alice', 'write', 'topic/t')
-  t.match(await alice('doctor'), { code: 0, out: /note this user is not authorized to check for hanging/ })
+  t.match(await alice('doctor'), {
+    code: 0,
+    out: /note this user is not authorized to check for hanging/,
+  })
   t.match(await alice('topics', 'describe', 't'), { code: 0, out: /lacks the describe-configs/ })
   const refused = { code: 1, err: /authorization.failed/i }
   t.match(await alice('topics', 'describe', 't', '--under-min-isr'), refused)

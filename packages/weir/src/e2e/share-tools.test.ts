@@ -138,7 +138,10 @@ t.test('weir groups lists, describes, resets and deletes share groups', async t 
   t.match(await ok('groups', 'describe', 'print'), /State: +Empty\n[\s\S]*\npages +0 +2 +3 +1 /)
   t.match(await ok('groups', 'reset-offsets', 'print', '--shift', '-1'), /pages +0 +2 +1/)
   t.match(await run(['groups', 'export', 'print']), { code: 1, err: /'print' is a share group/ })
-  t.match(await run(['groups', 'export', '--all']), { code: 0, err: /\nSkipped share groups, .*: .*print/ })
+  t.match(await run(['groups', 'export', '--all']), {
+    code: 0,
+    err: /\nSkipped share groups, .*: .*print/,
+  })
   await ok('groups', 'reset-offsets', 'print', 'pages', '--to', 'earliest', '--execute')
   t.match(await ok('groups', 'describe', 'print'), /\npages +0 +0 +3 +3 /)
   t.equal(await ok('groups', 'delete', 'print', '--yes'), 'Deleted print\n')

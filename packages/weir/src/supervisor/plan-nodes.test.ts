@@ -48,7 +48,10 @@ t.test('on every address: clients from everywhere, controllers among themselves'
 
 t.test('what cannot go for several nodes is a sentence', t => {
   const cases: readonly (readonly [string[], RegExp])[] = [
-    [['advertised.listeners=PLAINTEXT://h:1'], /advertised\.listeners cannot be used with --brokers/],
+    [
+      ['advertised.listeners=PLAINTEXT://h:1'],
+      /advertised\.listeners cannot be used with --brokers/,
+    ],
     [['listeners=A://h:9092,B://h:9093'], /nodes 1 and 2 would both listen on port 9093/],
     [['listeners=A://h:65535'], /port 65536 of the last node is above 65535/],
   ]

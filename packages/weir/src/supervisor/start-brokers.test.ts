@@ -56,17 +56,17 @@ async function startAtTerminal(t: Test, flags: readonly string[]) {
   t.teardown(() => child.kill('SIGKILL'))
   const closed = new Promise<number | null>(resolve => child.once('close', resolve))
   const seen = { out: '', err: '' }
-  await new Promise<unknown>(resolve => {
+  await new Promise<void>(resolve => {
     for (const [name, stream] of [
       ['out', child.stdout],
       ['err', child.stderr],
     ] as const) {
       stream.setEncoding('utf8').on('data', (text: string) => {
         seen[name] += text
-        if (seen.out.includes('\n') && seen.err.includes('Ctrl-C stops')) resolve(null)
+        if (seen.out.includes('\n') && seen.err.includes('Ctrl-C stops')) resolve()
       })
     }
-    void closed.then(resolve)
+    void closed.then(() => resolve())
   })
   const interrupt = () => {
     child.kill('SIGINT')

@@ -88,7 +88,10 @@ t.test(
     // Killing pid 0 would kill the process group of the tests.
     if (first === undefined) throw new Error('node 1 is ready and has written nothing')
     process.kill(first, 'SIGKILL')
-    await until('node 1 is back', () => pidsOf('a1').length === 2 && output().includes('is ready again'))
+    await until(
+      'node 1 is back',
+      () => pidsOf('a1').length === 2 && output().includes('is ready again'),
+    )
     t.match(output(), /node 1 ended by SIGKILL: restarting it in 250 ms/)
     t.equal(output().match(/all ready/g)?.length, 1)
     const [second = 0] = pidsOf('a1').filter(pid => pid !== first)

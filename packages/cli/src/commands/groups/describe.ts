@@ -198,7 +198,7 @@ function consumerFields(group: DescribedGroup): Field[] {
   return [
     { name: 'Epoch', value: group.groupEpoch },
     { name: 'Assignment', value: `of epoch ${group.assignmentEpoch}` },
-    { name: 'Reconciling', value: behind === 0 ? 'nobody' : counted(behind, 'member') },
+    { name: 'Reconciling', value: behind === 0 ? 'none' : counted(behind, 'member') },
     ...(classic === 0 ? [] : [{ name: 'Classic', value: counted(classic, 'member') }]),
   ]
 }
