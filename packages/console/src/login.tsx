@@ -44,11 +44,11 @@ export function Login({ who, onClose }: { readonly who: Me; readonly onClose: ()
           </>
         )}
         <Failure error={error} />
-        <footer>
+        <div class="actions">
           <button type="submit" class="primary">
             Log in
           </button>
-        </footer>
+        </div>
       </form>
     </Dialog>
   )

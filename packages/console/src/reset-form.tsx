@@ -156,7 +156,7 @@ export function ResetForm({
         )}
         <div class="effect">{effect !== null && error === null && <Preview effect={effect} />}</div>
         <Failure error={error} />
-        <footer>
+        <div class="actions">
           <span class="muted">You can undo a reset on the Changes page for 7 days.</span>
           <button
             type="submit"
@@ -165,7 +165,7 @@ export function ResetForm({
           >
             {effect !== null && effect.members > 0 ? 'Apply when the group is empty' : 'Apply'}
           </button>
-        </footer>
+        </div>
       </form>
     </Dialog>
   )

@@ -168,11 +168,11 @@ export function SendForm(props: {
           <p class="note warn">The record is too large to be produced from the console.</p>
         )}
         <Failure error={error} />
-        <footer>
+        <div class="actions">
           <button type="submit" class="primary" disabled={isTooLong}>
             {hasWarning ? 'Produce anyway' : 'Produce'}
           </button>
-        </footer>
+        </div>
       </form>
     </Dialog>
   )

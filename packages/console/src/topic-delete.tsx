@@ -75,11 +75,11 @@ function Confirmation(props: {
           />
         </Field>
         <Failure error={error} />
-        <footer>
+        <div class="actions">
           <button type="submit" class="danger" disabled={typed !== name || !isReady}>
             {action}
           </button>
-        </footer>
+        </div>
       </form>
     </Dialog>
   )

@@ -105,11 +105,11 @@ export function TopicForm({ onClose }: { readonly onClose: () => void }) {
           </div>
         )}
         {error !== null && fieldOf(error) === undefined && <Failure error={error} />}
-        <footer>
+        <div class="actions">
           <button type="submit" class="primary">
             Create topic
           </button>
-        </footer>
+        </div>
       </form>
     </Dialog>
   )

@@ -190,7 +190,7 @@ function SettingForm(props: {
         </Field>
         {effect !== null && <Warnings effect={effect} />}
         {defaultEffect !== null && <Warnings effect={defaultEffect} prefix="With the default: " />}
-        <footer>
+        <div class="actions">
           {!setting.isDefault && (
             <button type="button" onClick={() => void backToDefault().catch(setError)}>
               {defaultEffect === null ? 'Reset to default' : 'Use the default anyway'}
@@ -199,7 +199,7 @@ function SettingForm(props: {
           <button type="submit" class="primary" disabled={effect === null}>
             Save
           </button>
-        </footer>
+        </div>
       </form>
     </Dialog>
   )

@@ -70,12 +70,12 @@ export function Dialog(props: {
   }, [])
   return (
     <dialog ref={dialog} onClose={onClose} aria-label={title}>
-      <header>
+      <div class="title">
         <h2>{title}</h2>
         <button type="button" class="quiet" aria-label="Close" onClick={onClose}>
           ✕
         </button>
-      </header>
+      </div>
       {children}
     </dialog>
   )

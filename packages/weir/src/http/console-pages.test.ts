@@ -309,6 +309,9 @@ t.test('in a browser', IN_BROWSER, async t => {
       await send.click({ force: true })
       await visitor.getByRole('status').getByText('Log in to make changes').waitFor()
       t.equal(await visitor.getByRole('dialog').count(), 0)
+      await visitor.getByRole('button', { name: 'Log in' }).click()
+      await visitor.getByLabel('Login code').waitFor()
+      t.same(await problemsOf(visitor), [])
     },
   )
 
