@@ -56,17 +56,17 @@ async function startAtTerminal(t: Test, flags: readonly string[]) {
   t.teardown(() => child.kill('SIGKILL'))
   const closed = new Promise<number | null>(resolve => child.once('close', resolve))
   const seen = { out: '', err: '' }
-  await new Promise<void>(resolve => {
+  await new Promise<void>(onReady => {
     for (const [name, stream] of [
       ['out', child.stdout],
       ['err', child.stderr],
     ] as const) {
       stream.setEncoding('utf8').on('data', (text: string) => {
         seen[name] += text
-        if (seen.out.includes('\n') && seen.err.includes('Ctrl-C stops')) resolve()
+        if (seen.out.includes('\n') && seen.err.includes('Ctrl-C stops')) onReady()
       })
     }
-    void closed.then(() => resolve())
+    void closed.then(() => onReady())
   })
   const interrupt = () => {
     child.kill('SIGINT')
