@@ -63,7 +63,7 @@ async function startAtTerminal(t: Test, flags: readonly string[]) {
     ] as const) {
       stream.setEncoding('utf8').on('data', (text: string) => {
         seen[name] += text
-        if (seen.out.includes('\n') && seen.err.includes('Ctrl-C stops')) onReady()
+        if (seen.out.includes('\n') && seen.err.includes('Ctrl-C stops')) void onReady()
       })
     }
     void closed.then(() => onReady())
