@@ -133,3 +133,12 @@ t.test('what cannot be done is said', async t => {
   })
   t.match(await run(['queues', 'explain', 'plain', '0', '0']), { err: /no share group consumes/ })
 })
+
+t.test('the offsets of a queue can be reset before its first consumer joins', async t => {
+  await ok('queues', 'create', 'fresh', '-p', '1')
+  await run(['produce', 'fresh'], 'a\nb\n')
+  await ok('groups', 'reset-offsets', 'fresh', 'fresh', '--to', '1', '--execute')
+  const worker = workerOf('fresh')
+  t.teardown(() => worker.close())
+  t.equal(textOf(await worker.next()), 'b')
+})

@@ -5,6 +5,7 @@ import {
   type CommittedOffset,
   commitGroupOffsets,
   comparePartitions,
+  describeConfigs,
   describeGroup,
   fetchGroupOffsets,
   fetchShareGroupOffsets,
@@ -87,7 +88,7 @@ export const resetOffsetsCommand = defineCommand({
     const selections = args.topics.map(parseTopicSelection)
     return await withCluster(io, args, async cluster => {
       if (args.execute) await refuseActiveGroup(cluster, args.group)
-      const isShare = (await describeGroup(cluster, args.group)).type === 'share'
+      const isShare = await isShareGroup(cluster, args.group)
       const committed = isShare
         ? await startOffsets(cluster, args.group)
         : await fetchGroupOffsets(cluster, args.group)
@@ -141,6 +142,16 @@ function targetOf(args: {
     )
   }
   return args.to === 'current' ? { kind: 'current' } : parseStart(args.to)
+}
+
+/** A queue that has had no consumer yet exists only as settings. A commit would make it a classic group. */
+async function isShareGroup(cluster: Cluster, groupId: string): Promise<boolean> {
+  const group = await describeGroup(cluster, groupId)
+  if (group.type === 'share' || group.state !== 'Dead') return group.type === 'share'
+  const { entries } = await describeConfigs(cluster, { type: 'group', name: groupId })
+  return entries.some(
+    ({ name, source }) => source === 'DYNAMIC_GROUP_CONFIG' && /^(?:weir\.)?share\./.test(name),
+  )
 }
 
 /** Where a share group goes on, in the form of committed offsets. */
