@@ -527,6 +527,8 @@ export interface RedriveProgress {
   readonly topic: string
   readonly total: number
   sent: number
+  /** Chosen records that another redrive sent back in the meantime. */
+  sentByOthers: number
   /** Null while it runs. */
   endedMs: number | null
   failure: string | null

@@ -210,13 +210,14 @@ function RedriveState(props: {
   readonly onFailure: (error: Error) => void
 }) {
   const { redrive, lack, onFailure } = props
-  const { id, total, sent, endedMs, failure, isCancelled } = redrive
+  const { id, total, sent, sentByOthers = 0, endedMs, failure, isCancelled } = redrive
   const stop = () => void call('DELETE', `redrives/${id}`, {}).catch(onFailure)
   return (
     <div class={`note ${failure === null ? '' : 'bad'}`}>
       <div class="bar progress">
         <span role="status">
           {count(sent)} of {plural(total, 'record')} redriven.{' '}
+          {sentByOthers > 0 && `Another redrive sent ${count(sentByOthers)}. `}
           {endedMs !== null && (
             <>
               The redrive {failure !== null ? 'failed' : isCancelled ? 'was stopped' : 'finished'}{' '}
@@ -226,7 +227,7 @@ function RedriveState(props: {
         </span>
         {endedMs === null && (
           <>
-            <progress max={Math.max(1, total)} value={sent} aria-label="Redriven" />
+            <progress max={Math.max(1, total)} value={sent + sentByOthers} aria-label="Redriven" />
             <Button lack={lack} onClick={stop}>
               Stop
             </Button>

@@ -92,6 +92,7 @@ export async function startRedrive(call: ApiCall, redrives: Redrives): Promise<H
     topic,
     total: chosen.length,
     sent: 0,
+    sentByOthers: 0,
     endedMs: null,
     failure: null,
     isCancelled: false,
@@ -178,7 +179,8 @@ async function run(
       isInterrupted: () => progress.isCancelled,
       mayRead: topic => call.sees('READ', 'TOPIC', topic) && masksFor(call, topic).length === 0,
       onProgress: () => {
-        progress.sent = redrive.sent + redrive.sentByOthers
+        progress.sent = redrive.sent
+        progress.sentByOthers = redrive.sentByOthers
       },
     })
     await redrive.run(chosen)
