@@ -96,6 +96,13 @@ export async function acceptDamage(path: string): Promise<GivenUp> {
 async function checkLogs(path: string): Promise<Finding[]> {
   const report = await inspectDataDirectory(createClientEnv(), path)
   const findings: Finding[] = report.problems.map(problem => doubtful(problem, ''))
+  if (report.hasJournal) {
+    findings.push(
+      good(
+        'the newest records are in the weir-journal files; a start copies them to their segments',
+      ),
+    )
+  }
   for (const log of report.logs) {
     for (const { fromOffset, toOffset } of log.damage) {
       findings.push(

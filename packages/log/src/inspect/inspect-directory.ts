@@ -11,6 +11,7 @@ import {
   OFFSETS_CHECKPOINT,
   parsePartitionDirectory,
 } from '../files/file-names.ts'
+import { journalFilesIn } from '../files/journal-format.ts'
 import { type DamagedRange, DEFAULT_LOG_CONFIG } from '../log-types.ts'
 import { recoverLog } from '../recovery/recovery.ts'
 import type { CleanShutdown } from '../store/log-directory.ts'
@@ -38,6 +39,8 @@ export interface DirectoryReport {
   readonly path: string
   /** Whether the next start opens the log as it is. */
   readonly wasStoppedCleanly: boolean
+  /** Whether files of the shared journal exist. Their records are not in the reports of the logs. */
+  readonly hasJournal: boolean
   readonly problems: readonly string[]
   /** Directories that were set aside, because the topic was deleted or has another id. */
   readonly setAside: readonly string[]
@@ -62,7 +65,8 @@ export async function inspectDataDirectory(env: Env, path: string): Promise<Dire
       : null
   const setAside: string[] = []
   const logs: LogReport[] = []
-  for (const { name, isDirectory } of await disk.readdir(path)) {
+  const entries = await disk.readdir(path)
+  for (const { name, isDirectory } of entries) {
     if (!isDirectory) continue
     if (isSetAside(name) !== null) setAside.push(name)
     else if (
@@ -77,7 +81,8 @@ export async function inspectDataDirectory(env: Env, path: string): Promise<Dire
       problems.push(`${name} existed at the last stop but is missing`)
   }
   logs.sort((a, b) => (a.name < b.name ? -1 : 1))
-  return { path, wasStoppedCleanly: closed !== null, problems, setAside, logs }
+  const hasJournal = journalFilesIn(entries.map(({ name }) => name)).length > 0
+  return { path, wasStoppedCleanly: closed !== null, hasJournal, problems, setAside, logs }
 }
 
 async function inspectLog(

@@ -2,6 +2,7 @@ import { crc32c } from '@weir/protocol'
 import t from 'tap'
 import { decodeJournal, FrameBuilder, journalFilesIn } from '../files/journal-format.ts'
 import { acceptLoss } from '../inspect/accept-loss.ts'
+import { inspectDataDirectory } from '../inspect/inspect-directory.ts'
 import type { LogConfig } from '../log-types.ts'
 import {
   append,
@@ -73,6 +74,7 @@ t.test('a start after a kill copies the journal to the segments', async t => {
 t.test('so does a repair', async t => {
   const world = await busyWorld()
   world.sim.kill('one')
+  t.ok((await world.sim.complete(inspectDataDirectory(world.sim.env('one'), DATA))).hasJournal)
   await world.sim.complete(acceptLoss(world.sim.env('one'), DATA))
   t.equal(batchesInSegment(world), 4)
 })
