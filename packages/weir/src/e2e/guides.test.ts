@@ -133,10 +133,14 @@ async function follow(page: string): Promise<void> {
   }
 }
 
-t.jobs = 3
-for (const page of PAGES.filter(each => selection.test(each))) {
-  t.test(`the steps of ${page} work as it says`, { timeout: 500_000 }, async t => {
-    const problem = await follow(page).catch((error: Error) => error.message)
-    t.equal(problem, undefined)
-  })
-}
+// Other test files share the root test, so only this subtest runs its children in parallel.
+t.test('the guides', { timeout: 1_000_000 }, async t => {
+  t.jobs = 3
+  const pages = PAGES.filter(each => selection.test(each)).map(page =>
+    t.test(`the steps of ${page} work as it says`, { timeout: 500_000 }, async t => {
+      const problem = await follow(page).catch((error: Error) => error.message)
+      t.equal(problem, undefined)
+    }),
+  )
+  await Promise.all(pages)
+})
