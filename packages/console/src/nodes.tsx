@@ -80,9 +80,10 @@ function State({ node }: { readonly node: ClusterNode }) {
   )
 }
 
-function controllerOf({ isLeader, isController }: ClusterNode): string {
+function controllerOf({ isLeader, isController, isActive }: ClusterNode): string {
   if (isLeader) return 'Active'
-  return isController ? 'Standby' : '–'
+  if (!isController) return '–'
+  return isActive ? 'Standby' : 'Voter'
 }
 
 export function BrokerTable(props: {

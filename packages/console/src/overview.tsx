@@ -99,7 +99,7 @@ function Figures({ overview }: { readonly overview: Overview }) {
           </span>
         </Link>
       </Stat>
-      <Stat label="Topics" hint={`with ${plural(partitions, 'partition')}`}>
+      <Stat label="Topics" hint={`${plural(partitions, 'partition')}, with internal ones`}>
         <Link to="/topics">{count(topics)}</Link>
       </Stat>
       <Stat label="Under-replicated" hint="partitions missing replicas">

@@ -157,8 +157,7 @@ async function checkCluster(
             'It is down or cannot reach the controller: see its log.',
           ),
         )
-      }
-      await checkAdvertised({ env, timeoutMs }, broker, bootstrap, findings)
+      } else await checkAdvertised({ env, timeoutMs }, broker, bootstrap, findings)
     }
     for (const { problem, advice } of await featuresOff(cluster)) {
       findings.push(doubtful(problem, advice))
@@ -208,9 +207,16 @@ async function checkPartitions(cluster: Cluster, findings: Finding[]): Promise<v
     topic.partitions.map(partition => ({ name: topic.name, ...partition })),
   )
   const leaderless = partitions.filter(partition => partition.leaderId < 0)
-  const lagging = partitions.filter(partition => partition.isr.length < partition.replicas.length)
+  const lagging = partitions.filter(
+    ({ leaderId, isr, replicas }) => leaderId >= 0 && isr.length < replicas.length,
+  )
+  const internalCount = topics.filter(topic => topic.isInternal).length
+  const internal =
+    internalCount === 0 ? '' : `, including ${counted(internalCount, 'internal topic')}`
   findings.push(
-    good(`${counted(topics.length, 'topic')} with ${counted(partitions.length, 'partition')}`),
+    good(
+      `${counted(topics.length, 'topic')} with ${counted(partitions.length, 'partition')}${internal}`,
+    ),
   )
   if (leaderless.length > 0) {
     const [first] = leaderless

@@ -67,8 +67,11 @@ async function suggestion(
   names: readonly string[],
 ): Promise<string | null> {
   const known = await knownNames(type)
+  const ofTopics = type === 'group' ? await knownNames('topic') : []
   for (const name of names) {
-    const near = known.includes(name) ? null : nearest(name, known)
+    if (known.includes(name)) continue
+    if (ofTopics.includes(name)) return "it is a topic setting, for 'weir configs set topic/NAME'"
+    const near = nearest(name, known)
     if (near !== null) return `did you mean '${near}'?`
   }
   return null

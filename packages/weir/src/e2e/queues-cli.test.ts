@@ -142,3 +142,21 @@ t.test('the offsets of a queue can be reset before its first consumer joins', as
   t.teardown(() => worker.close())
   t.equal(textOf(await worker.next()), 'b')
 })
+
+t.test('explain says when an offset is a dropped duplicate', async t => {
+  const refused = await run(['queues', 'create', 'once', '-c', 'weir.dedup.by=key'])
+  t.match(refused.err, /it is a topic setting/)
+  await ok('queues', 'create', 'once', '-p', '1', '--replicas', '1')
+  await ok('configs', 'set', 'topic/once', 'weir.dedup.by=key')
+  await run(['produce', 'once', '--key-separator', ':'], 'a:1\na:2\nb:3\n')
+  const worker = workerOf('once')
+  t.teardown(() => worker.close())
+  for (const text of ['1', '3']) {
+    const record = await worker.next()
+    t.equal(textOf(record), text)
+    await record?.accept()
+  }
+  t.equal((await run(['queues', 'explain', 'once', '0', '0'])).err, '')
+  const { out, err } = await run(['queues', 'explain', 'once', '0', '1'])
+  t.equal(/delivered/.test(out), /has no record/.test(err), out)
+})

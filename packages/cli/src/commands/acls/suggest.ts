@@ -38,7 +38,10 @@ export const suggestAclsCommand = defineCommand({
   async run({ io }, args) {
     return await withCluster(io, args, async cluster => {
       const principal = parsePrincipal(args.user)
-      const needs = await recentNeeds(cluster, principal)
+      // CLUSTER_ACTION makes its holder a broker. A refused request is no reason to suggest that.
+      const needs = (await recentNeeds(cluster, principal)).filter(
+        need => need.isAllowed || need.operation !== 'CLUSTER_ACTION',
+      )
       const wanted = withoutImplied(args.missing ? needs.filter(need => !need.isAllowed) : needs)
       if (args.json) {
         printJson(io, wanted)

@@ -1,5 +1,5 @@
 // weir queues create: a topic, its share group and its dead letter topic, in one step.
-import { alterConfigs, createTopics } from '@weir/client'
+import { alterConfigs, createTopics, listTopics } from '@weir/client'
 import { defineCommand } from '../../command.ts'
 import { withCluster } from '../../connection/connect.ts'
 import { throwFirst } from '../../errors.ts'
@@ -9,6 +9,7 @@ import { bootstrapOption } from '../../options.ts'
 import { checkInteger, parseKeyValues } from '../../values/key-values.ts'
 
 const MAX_PARTITIONS = 100_000
+const MAX_REPLICAS = 32_767
 
 export const createQueueCommand = defineCommand({
   positionals: {
@@ -25,6 +26,13 @@ export const createQueueCommand = defineCommand({
       type: 'number',
       describe: 'The number of partitions of the topic',
       defaultDescription: "the cluster's num.partitions",
+    },
+    replicas: {
+      alias: 'r',
+      type: 'number',
+      describe: 'The replication factor of the topic and its dead-letter topic',
+      defaultDescription:
+        "that of the topic if it exists, or the cluster's default.replication.factor",
     },
     config: {
       alias: 'c',
@@ -51,6 +59,7 @@ export const createQueueCommand = defineCommand({
     const { name } = args
     const partitionCount =
       checkInteger(args.partitions, '--partitions', { min: 1, max: MAX_PARTITIONS }) ?? -1
+    const replicas = checkInteger(args.replicas, '--replicas', { min: 1, max: MAX_REPLICAS })
     const asked = parseKeyValues(args.config, '--config')
     const deadLetters = `dlq.${name}`
     const settings = new Map([
@@ -67,7 +76,9 @@ export const createQueueCommand = defineCommand({
         alterConfigs(cluster, { type: 'group', name }, changes),
       )
       const configs = new Map([['errors.deadletterqueue.group.enable', 'true']])
-      const size = { partitionCount, replicationFactor: -1 }
+      const existing = (await listTopics(cluster)).find(topic => topic.name === name)
+      const replicationFactor = replicas ?? existing?.partitions[0]?.replicas.length ?? -1
+      const size = { partitionCount, replicationFactor }
       const outcomes = await createTopics(cluster, [
         { name, ...size },
         { name: deadLetters, ...size, configs },

@@ -1,5 +1,6 @@
 // weir queues explain: the life of one record in share groups.
-import type { Cluster } from '@weir/client'
+import { type Cluster, Fetcher } from '@weir/client'
+import { KafkaError } from '@weir/protocol'
 import { defineCommand } from '../../command.ts'
 import { withCluster } from '../../connection/connect.ts'
 import { CommandError, UsageError } from '../../errors.ts'
@@ -64,12 +65,38 @@ export const explainQueueCommand = defineCommand({
       if (found.length === 0) {
         throw new CommandError(`no share group consumes partition ${partition} of topic '${topic}'`)
       }
+      const hasHistory = found.some(life => life.events.length > 0)
+      if (hasHistory && (await isGap(cluster, { topic, partition, offset }))) {
+        void io.stderr.write(NO_RECORD)
+      }
       if (args.json) printJson(io, found)
       else for (const life of found) void io.stdout.write(render(io.stdout, life))
       return 0
     })
   },
 })
+
+const READ_TIMEOUT_MS = 1_000
+const NO_RECORD =
+  'This offset has no record now. If it is a dropped duplicate, the events are those of its batch, and no consumer received it.\n'
+
+/** False if the offset has a record, or if this user cannot find out. */
+async function isGap(
+  cluster: Cluster,
+  place: { readonly topic: string; readonly partition: number; readonly offset: number },
+): Promise<boolean> {
+  const fetcher = new Fetcher(cluster, { onOutOfRange: 'earliest' })
+  try {
+    fetcher.assign([place])
+    const [first] = await fetcher.poll(READ_TIMEOUT_MS)
+    return (first?.offset ?? fetcher.positions()[0]?.offset ?? place.offset) > place.offset
+  } catch (error) {
+    if (error instanceof KafkaError) return false
+    throw error
+  } finally {
+    fetcher.close()
+  }
+}
 
 function placeOf(text: string, what: string): number {
   if (/^\d{1,15}$/.test(text)) return Number(text)

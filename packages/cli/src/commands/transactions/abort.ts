@@ -53,13 +53,15 @@ export const abortTransactionCommand = defineCommand({
     }
     return await withCluster(io, args, async cluster => {
       if (transaction !== undefined) {
-        await checkKnown(cluster, transaction)
+        const state = await stateOf(cluster, transaction)
         if (!yes) {
           const warning = `This fences the producer of '${transaction}' and aborts its open transaction.`
           await confirm(io, { warning, expected: transaction })
         }
         await fenceProducer(cluster, transaction)
-        void io.stdout.write(`Fenced the producer of ${transaction}\n`)
+        const result =
+          state === 'Ongoing' ? 'aborted its open transaction' : 'found no open transaction'
+        void io.stdout.write(`Fenced the producer of ${transaction}, and ${result}\n`)
         return 0
       }
       const place = await partitionOf(cluster, partition ?? '')
@@ -77,8 +79,9 @@ export const abortTransactionCommand = defineCommand({
 })
 
 /** Refuses an unknown id: fencing it would create it. */
-async function checkKnown(cluster: Cluster, transactionalId: string): Promise<void> {
-  if ((await describeTransaction(cluster, transactionalId)) !== null) return
+async function stateOf(cluster: Cluster, transactionalId: string): Promise<string> {
+  const described = await describeTransaction(cluster, transactionalId)
+  if (described !== null) return described.state
   throw new CommandError(
     `the transactional id '${transactionalId}' does not exist (see 'weir transactions list')`,
   )
