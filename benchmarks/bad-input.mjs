@@ -11,13 +11,13 @@
 // `bootstrap` ('host:port'), `url` (of HTTP), `pid`, `env`, `cluster` (a client) and `createTopic(name, options)`.
 import { once } from 'node:events'
 import { mkdtempSync, readdirSync, readFileSync } from 'node:fs'
-import net from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
 import { Cluster, createTopics, Producer, parseAddresses } from '../packages/client/dist/index.js'
 import { createNodeEnv } from '../packages/core/dist/node/index.js'
 import { ClusterControl } from '../scripts/lib/cluster-control.mjs'
+import { freePort } from '../scripts/lib/free-port.mjs'
 
 const MAX_RESIDENT_MB = 500
 const MAX_HELD_MS = 100
@@ -54,26 +54,12 @@ async function probe({ bootstrap, pid }) {
   parentPort.postMessage(heldMs)
 }
 
-/** A port that is free, as are those that ClusterControl derives from it. */
-async function freePort() {
-  const isFree = port =>
-    new Promise(resolve => {
-      const server = net.createServer().once('error', () => resolve(false))
-      server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)))
-    })
-  for (;;) {
-    const port = 20_000 + env.random.below(9_000)
-    if ((await Promise.all([port, port + 1000, port + 2000].map(isFree))).every(Boolean))
-      return port
-  }
-}
-
 async function measure({ settings = [], prepare, run }) {
   const control = new ClusterControl(mkdtempSync(join(tmpdir(), 'weir-bad-input-')))
   let cluster
   let worker
   try {
-    await control.up({ nodes: 1, port: await freePort(), settings, hasMetrics: true })
+    await control.up({ nodes: 1, port: await freePort(1000, 2000), settings, hasMetrics: true })
     const { bootstrap } = control
     const pid = control.pid(1)
     cluster = clientOf(bootstrap, 'bad-input')
