@@ -2,7 +2,7 @@
 // file. benchmarks/README.md describes the scenarios and the method.
 
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { cpus, tmpdir, totalmem } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -29,6 +29,7 @@ const HELP = `npm run bench -- [OPTIONS]
   --pid PID[,PID]              the processes of that broker, for CPU time and memory
   --data-dir DIR               where started brokers keep their data (default: the temporary folder)
   --json FILE                  the result, saved after each scenario (default benchmarks/results/last.json)
+  --resume                     continue the interrupted run in that file, if it began within the last hour
   --no-build                   do not build first`
 
 /** A published run measures the baseline only in these rows, to keep the run short. */
@@ -43,6 +44,8 @@ const NOT_PUBLISHED = [
   'clients',
 ]
 
+const RESUME_MS = 3_600_000
+
 function refuse(message) {
   console.error(message)
   process.exit(2)
@@ -51,7 +54,7 @@ function refuse(message) {
 function readValues() {
   const named = (type, names) => names.split(' ').map(name => [name, { type }])
   const options = Object.fromEntries([
-    ...named('boolean', 'peer publish clients no-build help'),
+    ...named('boolean', 'peer publish resume clients no-build help'),
     ...named('string', 'scenario baseline warmup rounds seconds nodes partitions replication'),
     ...named('string', 'restart-partitions client-records bootstrap pid data-dir json'),
   ])
@@ -169,9 +172,27 @@ function newReport({
   }
 }
 
+/** Takes over the scenarios that the interrupted run has finished without a problem. */
+function resume(report) {
+  const earlier = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : null
+  const conditions = ({ command, startedAt, loads, problems, results, ...rest }) =>
+    JSON.stringify(rest)
+  if (earlier === null || !(Date.now() - Date.parse(earlier.startedAt) < RESUME_MS)) {
+    refuse(`${file} has no run that began within the last hour.`)
+  }
+  if (conditions(earlier) !== conditions(report)) refuse(`The run in ${file} had other options.`)
+  const isGood = name => !earlier.problems.some(problem => problem.startsWith(`${name}:`))
+  return {
+    ...earlier,
+    command: report.command,
+    loads: Object.fromEntries(Object.entries(earlier.loads).filter(([name]) => isGood(name))),
+    problems: [],
+    results: earlier.results.filter(({ scenario }) => isGood(scenario)),
+  }
+}
+
 /** Writes the JSON file, and a chart beside it if there is a peer. */
 function save(report) {
-  const file = values.json ?? join(ROOT, 'benchmarks', 'results', 'last.json')
   mkdirSync(dirname(file), { recursive: true })
   writeFileSync(file, `${JSON.stringify(report, null, 2)}\n`)
   const peer =
@@ -206,14 +227,15 @@ const env = createNodeEnv({ log: { level: 'warn' } })
 const rows = readRows()
 const options = readOptions()
 if (values.publish) checkPublishable(options)
-const report = newReport(options)
+const file = values.json ?? join(ROOT, 'benchmarks', 'results', 'last.json')
+const report = values.resume ? resume(newReport(options)) : newReport(options)
 const directory = mkdtempSync(join(values['data-dir'] ?? tmpdir(), 'weir-bench-'))
 const session = new Session(env, { ...options, directory })
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => end(1, 'interrupted'))
 
 try {
   await session.prepare(rows)
-  for (const row of rows) {
+  for (const row of rows.filter(({ name }) => !(name in report.loads))) {
     const measured = await session.measure(row)
     const problems = bench.publishProblems(measured)
     report.results.push(...measured.results)

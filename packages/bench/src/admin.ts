@@ -61,7 +61,9 @@ export class Admin {
     const request = { topicNames: [name], timeoutMs: CALL_TIMEOUT_MS }
     const { responses } = await this.#connection.requestAt(deleteTopicsApi, 3, request)
     const code = responses[0]?.errorCode ?? 0
-    if (code !== 0) throw new BenchError(`cannot delete the topic ${name}: ${errorName(code)}`)
+    // A broker that repeats the forwarded request finds the topic deleted.
+    if (code === 0 || errorName(code) === 'UNKNOWN_TOPIC_OR_PARTITION') return
+    throw new BenchError(`cannot delete the topic ${name}: ${errorName(code)}`)
   }
 
   /** The leader of each partition, once all partitions have one and all replicas are in sync. */
