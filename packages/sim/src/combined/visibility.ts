@@ -160,6 +160,15 @@ function checkFate(history: History, sharing: Sharing, record: Stored): string |
   return mayBeAccepted || isRemovable ? null : 'was not accepted and has no dead-letter record'
 }
 
+/**
+ * An acknowledgement names only the offset. If a new leader has delivered the record to the same member again,
+ * a late acknowledgement of the earlier delivery ends the new one too.
+ */
+function answersFor(earlier: Delivery, later: Delivery, atMs: number): boolean {
+  const isBetween = earlier.answeredMs > later.askedMs && earlier.answeredMs <= atMs
+  return earlier !== later && earlier.offset === later.offset && isBetween
+}
+
 /** Order by key, and the limit for each tenant. */
 function checkChoices(history: History, sharing: Sharing, records: Stored[]): string | null {
   const { isOrderedByKey, tenantLimit } = history.rules
@@ -183,6 +192,7 @@ function checkChoices(history: History, sharing: Sharing, records: Stored[]): st
     const held = before
       .filter(each => calmPeriod !== null && each.calmPeriod === calmPeriod)
       .filter(each => Math.min(each.answeredMs, each.lockedUntilMs) > atMs)
+      .filter(each => !before.some(earlier => answersFor(earlier, each, atMs)))
       .flatMap(each => byOffset.get(each.offset) ?? [])
     const ofKey = held.find(each => each.sent.key === record.sent.key)
     if (isOrderedByKey && ofKey !== undefined) {
