@@ -134,9 +134,7 @@ async function follow(page: string): Promise<void> {
 }
 
 // Other test files share the root test, so only this subtest runs its children in parallel.
-const isNewNode = Number.parseInt(process.versions.node, 10) > 22
-const skip = isNewNode && 'three guides fail on Node 26 for an unknown reason'
-t.test('the guides', { timeout: 1_000_000, skip }, async t => {
+t.test('the guides', { timeout: 1_000_000 }, async t => {
   t.jobs = 3
   const pages = PAGES.filter(each => selection.test(each)).map(page =>
     t.test(`the steps of ${page} work as it says`, { timeout: 500_000 }, async t => {

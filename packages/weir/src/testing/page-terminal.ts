@@ -72,7 +72,12 @@ else
   export WEIR_BOOTSTRAP=\${WEIR_BOOTSTRAP:-127.0.0.1:9092}
   [ -n "$WEIR_COMMAND_CONFIG" ] || export WEIR_REGISTRY=http://127.0.0.1:8080
 fi
-exec node "$DOCS_WEIR_PROGRAM" "$@"
+exec '${process.execPath}' "$DOCS_WEIR_PROGRAM" "$@"
+`
+
+/** `node`, for the programs of a page. KafkaJS sets a negative timeout, about which newer versions of Node warn. */
+const NODE_SCRIPT = `#!/usr/bin/env bash
+exec '${process.execPath}' --disable-warning=TimeoutNegativeWarning "$@"
 `
 
 export class PageTerminal {
@@ -92,7 +97,7 @@ export class PageTerminal {
     this.folder = join(this.#home, 'shop')
     mkdirSync(this.folder)
     mkdirSync(join(this.#home, 'bin'))
-    symlinkSync(process.execPath, join(this.#home, 'bin', 'node'))
+    writeFileSync(join(this.#home, 'bin', 'node'), NODE_SCRIPT, { mode: 0o755 })
     symlinkSync(join(ROOT, 'node_modules'), join(this.#home, 'node_modules'))
     writeFileSync(join(this.#home, 'bin', 'weir'), replacePorts(WEIR_SCRIPT, ports), {
       mode: 0o755,
