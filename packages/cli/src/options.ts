@@ -54,3 +54,6 @@ export const topicsPositional = {
     describe: 'Topics, or TOPIC:PARTITIONS, such as orders:0,3-5',
   },
 } as const
+
+/** The largest value of --replicas: the protocol has 16 bits for a replication factor. */
+export const MAX_REPLICAS = 32_767

@@ -46,11 +46,8 @@ export function append(state: LogState, records: Buffer, options: AppendOptions)
   return appendAsLeader(state, records, options)
 }
 
-function refusedBy({ directoryName, refusal, awaitsSpace }: LogState): Failed {
-  const reason =
-    awaitsSpace || refusal === 'disk full'
-      ? 'cannot be appended to: its disk is full'
-      : `is ${refusal}`
+function refusedBy({ directoryName, refusal, isFull }: LogState): Failed {
+  const reason = isFull ? 'cannot be appended to: its disk is full' : `is ${refusal}`
   return failed('KAFKA_STORAGE_ERROR', `${directoryName} ${reason}`)
 }
 

@@ -201,6 +201,11 @@ export class LogState {
     return segment.reference
   }
 
+  /** Whether appends are refused because the disk is full. */
+  get isFull(): boolean {
+    return this.awaitsSpace || this.refusal === 'disk full'
+  }
+
   /** Whether the shared journal has records that the segment file still lacks. */
   get hasJournaledBytes(): boolean {
     const isOpen = !this.isGone && this.context.directory.failure === null

@@ -208,7 +208,7 @@ export class Log {
 
   /** Whether the last append failed for lack of space. Appends are refused until there is some. */
   get isFull(): boolean {
-    return this.#state.awaitsSpace || this.#state.refusal === 'disk full'
+    return this.#state.isFull
   }
 
   /**

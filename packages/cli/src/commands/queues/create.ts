@@ -5,11 +5,10 @@ import { withCluster } from '../../connection/connect.ts'
 import { throwFirst } from '../../errors.ts'
 import { featuresOff } from '../../lookups/features-off.ts'
 import { withSuggestion } from '../../lookups/setting-names.ts'
-import { bootstrapOption } from '../../options.ts'
+import { bootstrapOption, MAX_REPLICAS } from '../../options.ts'
 import { checkInteger, parseKeyValues } from '../../values/key-values.ts'
 
 const MAX_PARTITIONS = 100_000
-const MAX_REPLICAS = 32_767
 
 export const createQueueCommand = defineCommand({
   positionals: {

@@ -17,6 +17,7 @@ import {
   bootstrapOption,
   executeOption,
   jsonOption,
+  MAX_REPLICAS,
   NOTHING_CHANGED,
   topicsPositional,
 } from '../../options.ts'
@@ -40,8 +41,6 @@ import {
   placeReplicas,
 } from '../../values/replica-placement.ts'
 import { parseBytes } from '../../values/size.ts'
-
-const MAX_REPLICAS = 32_767
 
 export const moveReplicasCommand = defineCommand({
   positionals: topicsPositional,

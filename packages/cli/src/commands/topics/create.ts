@@ -4,13 +4,12 @@ import { defineCommand } from '../../command.ts'
 import { withCluster } from '../../connection/connect.ts'
 import { throwFirst, UsageError } from '../../errors.ts'
 import { withSuggestion } from '../../lookups/setting-names.ts'
-import { bootstrapOption, jsonOption } from '../../options.ts'
+import { bootstrapOption, jsonOption, MAX_REPLICAS } from '../../options.ts'
 import { counted } from '../../output/counted.ts'
 import { printJson } from '../../output/json.ts'
 import { checkInteger, parseKeyValues } from '../../values/key-values.ts'
 
 const MAX_PARTITIONS = 100_000
-const MAX_REPLICAS = 32_767
 
 export const createTopicsCommand = defineCommand({
   positionals: {
