@@ -7,7 +7,7 @@ import { boolean, className, int, list, long, string } from '../row.ts'
 // biome-ignore format: one row a line.
 export const networkRows = [
   list('listeners', 'PLAINTEXT://127.0.0.1:9092', { kafkaDefault: 'PLAINTEXT://:9092' }, 'The comma-separated listeners of the node, as NAME://HOST:PORT. An empty host means all interfaces.'),
-  list('advertised.listeners', null, {}, 'The addresses that clients are told to connect to. The default is the listen address.'),
+  list('advertised.listeners', null, {}, 'The addresses that clients receive in metadata responses and then connect to. The default is the listen address.'),
   string('listener.security.protocol.map', 'SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT', { check: protocolMapProblem }, 'The security protocol of each listener, as NAME:PROTOCOL.'),
   list('early.start.listeners', null, { accepted: why.ONE_START }, 'The listeners that accept connections before the start is complete.'),
   string('inter.broker.listener.name', null, {}, 'The listener for communication between brokers.'),
